@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BoundedMap;
 import com.babelqueue.connect.source.Delivery;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,22 +31,23 @@ record FailedRun(
 
   private static final Map<String, FailedRun> BY_TASK = BoundedMap.byUse(REMEMBERED);
 
-  /** Returns the task's last run on this worker; null if there was none, or it ended well. */
-  static @Nullable FailedRun of(String task) {
+  /** Removes and returns the task's last run on this worker; null if none has failed. */
+  static @Nullable FailedRun take(String task) {
     synchronized (BY_TASK) {
-      return BY_TASK.get(task);
+      return BY_TASK.remove(task);
     }
   }
 
-  static void forget(String task) {
+  /** Leaves this run for the next, together with any kept messages that no run has taken yet. */
+  void leave(String task) {
     synchronized (BY_TASK) {
-      BY_TASK.remove(task);
+      BY_TASK.merge(task, this, (earlier, later) -> later.after(earlier));
     }
   }
 
-  void remember(String task) {
-    synchronized (BY_TASK) {
-      BY_TASK.put(task, this);
-    }
+  private FailedRun after(FailedRun earlier) {
+    List<Delivery> all = Stream.concat(earlier.kept.stream(), kept.stream()).toList();
+    return new FailedRun(
+        settingsHash, location, queues, nearLimit || earlier.nearLimit, history, all);
   }
 }

@@ -28,7 +28,7 @@ final class KeptMessages {
   }
 
   private final String task;
-  private final Deque<Delivery> waiting;
+  private final Deque<Delivery> waiting = new ArrayDeque<>();
   private final MessageHistory history;
   private final RecordMapper mapper;
   private final RecordHandoff handoff;
@@ -39,24 +39,25 @@ final class KeptMessages {
 
   KeptMessages(
       String task,
-      List<Delivery> kept,
       MessageHistory history,
       RecordMapper mapper,
       RecordHandoff handoff,
       SourceMetrics metrics) {
     this.task = task;
-    this.waiting = new ArrayDeque<>(kept);
     this.history = history;
     this.mapper = mapper;
     this.handoff = handoff;
     this.metrics = metrics;
-    if (!kept.isEmpty()) {
-      LOG.warn(
-          "Task {} receives nothing until Kafka has {} messages, such as {}, that its last run kept at their delivery limit",
-          task,
-          kept.size(),
-          kept.get(0));
-    }
+  }
+
+  /** Adds at least one message. */
+  void addAll(List<Delivery> kept) {
+    waiting.addAll(kept);
+    LOG.warn(
+        "Task {} receives nothing until Kafka has {} messages, such as {}, that its last run kept at their delivery limit",
+        task,
+        kept.size(),
+        kept.get(0));
   }
 
   /** The messages that Kafka does not have yet. */

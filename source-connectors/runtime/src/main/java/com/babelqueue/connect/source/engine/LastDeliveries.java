@@ -10,9 +10,11 @@ import com.babelqueue.connect.source.flow.CreditAllocator;
 import com.babelqueue.connect.source.mapping.RecordMapper;
 import com.babelqueue.connect.source.mapping.RecordMappingResult;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,12 @@ final class LastDeliveries {
    */
   private static final int MIN_LIMIT_FOR_SPARE = 10;
 
+  /**
+   * How often the task checks whether its last run has ended only now. Connect starts a task
+   * without waiting for one that is slow to stop, as when its dead-letter topic is missing.
+   */
+  private static final Duration LATE_RUN_CHECK = Duration.ofSeconds(1);
+
   private static final EscapingLogger LOG = EscapingLogger.of(LastDeliveries.class);
 
   /** A run passes through these in order, and leaves out those that it does not need. */
@@ -50,12 +58,13 @@ final class LastDeliveries {
      */
     ISOLATING,
     /** The task receives as much as its limits allow. */
-    RECEIVING
+    RECEIVING,
+    /** The run has left what the next one must know. */
+    STOPPED
   }
 
   private final String task;
-  private final String location;
-  private final List<String> queues;
+  private final SourceConfig config;
   private final int settingsHash;
   private final RecordMapper mapper;
   private final RecordHandoff handoff;
@@ -65,7 +74,11 @@ final class LastDeliveries {
   private final KeptMessages kept;
   private final Deferral deferral;
 
-  private final boolean failedNearLimit;
+  /** Whether the run has yet to finish {@link Phase#ISOLATING}. */
+  private boolean isolating;
+
+  /** The ticker value of the last check for a run that has ended after this one began. */
+  private long checkedAt;
 
   /** Whether the settings have changed since the last run failed, which may have repaired it. */
   private final boolean changed;
@@ -86,52 +99,66 @@ final class LastDeliveries {
       SourceMetrics metrics,
       LongSupplier ticker) {
     this.task = TaskSettings.name(config);
-    this.location = config.location();
-    this.queues = config.queues();
+    this.config = config;
     this.settingsHash = config.originalsStrings().hashCode();
     this.mapper = mapper;
     this.handoff = handoff;
     this.inFlight = inFlight;
     this.ticker = ticker;
     this.deferral = new Deferral(handoff, ticker);
-    FailedRun last = FailedRun.of(task);
-    this.failedNearLimit = last != null && last.nearLimit();
+    this.history = new MessageHistory(settingsHash);
+    this.kept = new KeptMessages(task, history, mapper, handoff, metrics);
+    FailedRun last = FailedRun.take(task);
+    this.isolating = last != null && last.nearLimit();
     this.changed = last != null && last.settingsHash() != settingsHash;
-    this.history =
-        last == null ? new MessageHistory(settingsHash) : last.history().copyFor(settingsHash);
-    List<Delivery> inherited = last == null ? List.of() : inherit(last, config);
-    this.kept = new KeptMessages(task, inherited, history, mapper, handoff, metrics);
-    this.phase = inherited.isEmpty() ? afterRescue() : Phase.RESCUING;
+    this.phase = afterRescue();
+    this.checkedAt = ticker.getAsLong();
+    inherit(last, any -> true);
   }
 
   /**
-   * Returns the kept messages of the queues that this run reads too. A connector of the same name
-   * may be somebody else's.
+   * Takes over what another run has left. Of its kept messages, only those of this run's queues
+   * count, since a connector of the same name may be somebody else's.
    */
-  private static List<Delivery> inherit(FailedRun last, SourceConfig config) {
+  private void inherit(@Nullable FailedRun last, Predicate<Delivery> wanted) {
+    if (last == null || !last.location().equals(config.location())) {
+      return;
+    }
+    history.addAll(last.history());
     boolean sameQueues = last.queues().equals(config.queues());
-    return last.kept().stream()
-        .filter(delivery -> last.location().equals(config.location()))
-        .filter(delivery -> sameQueues || config.deliveryQueues().contains(delivery.queue()))
-        .toList();
+    List<Delivery> own =
+        last.kept().stream()
+            .filter(delivery -> sameQueues || config.deliveryQueues().contains(delivery.queue()))
+            .filter(wanted)
+            .toList();
+    if (!own.isEmpty()) {
+      kept.addAll(own);
+      phase = Phase.RESCUING;
+    }
   }
 
   private Phase afterRescue() {
-    return failedNearLimit ? Phase.ISOLATING : Phase.RECEIVING;
+    return isolating ? Phase.ISOLATING : Phase.RECEIVING;
   }
 
   /** Notes a new connection, with the queues that wildcards have found for it. */
   void connected(Set<String> found) {
-    turns = Math.max(queues.size(), found.size());
+    turns = Math.max(config.queues().size(), found.size());
     quietSince = ticker.getAsLong();
   }
 
   /** Does what the current phase needs, and moves on to the next. Call it at each step. */
   void advance() {
+    if (ticker.getAsLong() - checkedAt >= LATE_RUN_CHECK.toNanos()) {
+      checkedAt = ticker.getAsLong();
+      // What is still on the broker comes to this run anyway.
+      inherit(FailedRun.take(task), LastDeliveries::isLast);
+    }
     if (phase == Phase.RESCUING && !kept.write()) {
       phase = afterRescue();
       quietSince = ticker.getAsLong();
     } else if (phase == Phase.ISOLATING && haveRedeliveriesEnded()) {
+      isolating = false;
       phase = Phase.RECEIVING;
     }
   }
@@ -157,7 +184,7 @@ final class LastDeliveries {
 
   /** Whether the task must receive one message at a time, once it receives. */
   boolean isolates() {
-    return failedNearLimit && phase != Phase.RECEIVING;
+    return isolating;
   }
 
   KeptMessages kept() {
@@ -231,12 +258,15 @@ final class LastDeliveries {
   }
 
   /**
-   * Tells the task's next run on this worker how this one has ended. A second call replaces the
-   * first.
+   * Tells the task's next run on this worker how this one has ended. Only the first call counts.
    *
    * @param usesDeliveries whether the stop raises the delivery count of the unsettled messages
    */
   void stopped(boolean usesDeliveries) {
+    if (phase == Phase.STOPPED) {
+      return;
+    }
+    phase = Phase.STOPPED;
     List<InFlightMessage> suspects = handoff.unfinished();
     if (suspects.size() == 1) {
       failsAt(suspects.get(0));
@@ -248,16 +278,38 @@ final class LastDeliveries {
             .distinct()
             .sorted(InFlightMessage.AS_RECEIVED)
             .toList();
-    List<Delivery> keep =
-        Stream.concat(kept.waiting().stream(), usesDeliveries ? toKeep(unwritten) : Stream.empty())
-            .toList();
-    boolean failed = !suspects.isEmpty() || handoff.hasFailed();
-    if (!failed && !isolates() && keep.isEmpty()) {
-      FailedRun.forget(task);
-      return;
+    List<Delivery> keep = new ArrayList<>(kept.waiting());
+    unwritten.stream()
+        .filter(message -> message.savedFromDrop || isLast(message.delivery()))
+        .map(InFlightMessage::delivery)
+        .filter(delivery -> usesDeliveries && canKeep(delivery))
+        .forEach(keep::add);
+    if (!suspects.isEmpty() || handoff.hasFailed() || isolating || !keep.isEmpty()) {
+      leave(isolating || unwritten.stream().anyMatch(LastDeliveries::isNearLimit), keep);
     }
-    boolean nearLimit = isolates() || unwritten.stream().anyMatch(LastDeliveries::isNearLimit);
-    new FailedRun(settingsHash, location, queues, nearLimit, history, keep).remember(task);
+  }
+
+  /** Keeps those of the messages that arrived after {@link #stopped} which the stop drops. */
+  void arrivedLate(List<Delivery> late) {
+    List<Delivery> keep =
+        late.stream().filter(delivery -> isLast(delivery) && canKeep(delivery)).toList();
+    if (!keep.isEmpty()) {
+      leave(true, keep);
+    }
+  }
+
+  private static boolean isLast(Delivery delivery) {
+    return delivery.deliveriesLeft() == 0;
+  }
+
+  private boolean canKeep(Delivery delivery) {
+    return mapper.writesDeadLetters() && delivery.isWhole();
+  }
+
+  private void leave(boolean nearLimit, List<Delivery> keep) {
+    MessageHistory copy = new MessageHistory(settingsHash).addAll(history);
+    new FailedRun(settingsHash, config.location(), config.queues(), nearLimit, copy, keep)
+        .leave(task);
     if (!keep.isEmpty()) {
       LOG.warn(
           "Task {} stops with {} messages at their delivery limit, such as {}. This worker's memory may have the only copy, so fix the cause and restart the task, not the worker",
@@ -265,14 +317,6 @@ final class LastDeliveries {
           keep.size(),
           keep.get(0));
     }
-  }
-
-  /** Selects the messages that this stop drops, and those whose dead letter it leaves unwritten. */
-  private Stream<Delivery> toKeep(List<InFlightMessage> unwritten) {
-    return unwritten.stream()
-        .filter(message -> message.savedFromDrop || message.delivery().deliveriesLeft() == 0)
-        .map(InFlightMessage::delivery)
-        .filter(delivery -> mapper.writesDeadLetters() && delivery.isWhole());
   }
 
   /** True early enough that a message is received alone before its last delivery. */

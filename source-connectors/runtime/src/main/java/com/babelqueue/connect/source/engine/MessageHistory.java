@@ -35,12 +35,11 @@ final class MessageHistory {
     this.settingsHash = settingsHash;
   }
 
-  /** Returns a copy for a run with these settings. */
-  MessageHistory copyFor(int nextSettingsHash) {
-    MessageHistory copy = new MessageHistory(nextSettingsHash);
-    copy.failures.putAll(failures);
-    copy.written.putAll(written);
-    return copy;
+  /** Adds what another run has learned, and returns this history. */
+  MessageHistory addAll(MessageHistory other) {
+    failures.putAll(other.failures);
+    written.putAll(other.written);
+    return this;
   }
 
   void failed(Delivery delivery) {

@@ -241,10 +241,7 @@ public final class SourceEngine {
       drainReports();
       lastDeliveries.stopped(!connection.isOpen() || receiver.flagsRedeliveriesAfterClose());
       if (connection.isOpen()) {
-        // The broker may not respond in time, so the next run was told first.
-        if (drainSession()) {
-          lastDeliveries.stopped(receiver.flagsRedeliveriesAfterClose());
-        }
+        lastDeliveries.arrivedLate(drainSession());
         requeueUnsettled();
         tracking.stopped();
       }
@@ -277,8 +274,8 @@ public final class SourceEngine {
         && !handoff.hasFailed();
   }
 
-  /** Ends receiving and settles what Kafka has. Returns whether more messages have arrived. */
-  private boolean drainSession() throws BrokerException, InterruptedException {
+  /** Ends receiving and settles what Kafka has. Returns the messages that came late. */
+  private List<Delivery> drainSession() throws BrokerException, InterruptedException {
     settleAll();
     List<Delivery> late = receiver.drain(DRAIN_WAIT);
     late.forEach(processor::takeLate);
@@ -287,7 +284,7 @@ public final class SourceEngine {
       tracking.awaitNoRedeliveryFlag();
     }
     settleAll();
-    return !late.isEmpty();
+    return late;
   }
 
   private void requeueUnsettled() throws BrokerException, InterruptedException {
@@ -306,6 +303,7 @@ public final class SourceEngine {
 
   /** Closes the connection and the idempotency store without requeuing anything; never throws. */
   void close() {
+    lastDeliveries.stopped(true);
     connection.close();
     deduplication.close();
     warnings.close();

@@ -146,6 +146,14 @@ final class RefusalSimulation {
     engine.shutDown();
   }
 
+  /** Starts the next run, and returns the engine of the last, which has yet to stop. */
+  SourceEngine overtake() {
+    SourceEngine last = engine;
+    producer.clear();
+    start();
+    return last;
+  }
+
   void restart() throws InterruptedException {
     if (failure == null) {
       stop();

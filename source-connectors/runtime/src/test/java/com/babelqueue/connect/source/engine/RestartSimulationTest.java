@@ -186,6 +186,33 @@ class RestartSimulationTest {
   }
 
   @Test
+  void aRunThatStopsLateStillPassesOnItsLastDelivery() throws Exception {
+    fill(1, 1);
+    task.sent.get(0).deliveries = 1;
+    task.batchSize = 0;
+    task.run(RUN);
+    task.batchSize = 1;
+
+    SourceEngine slow = task.overtake();
+    slow.shutDown();
+    task.run(RUN);
+
+    assertThatAllArrivedOnce();
+  }
+
+  @Test
+  void aRescuedMessageIsNotWrittenAgainByARunThatStartsEarly() throws Exception {
+    refuseDeadLetter("none");
+    task.run(RUN);
+    repair();
+
+    task.overtake();
+    task.run(RUN);
+
+    assertThatAllArrivedOnce();
+  }
+
+  @Test
   void aRecordThatWasFilteredJustBeforeAStopHasNotFailed() throws Exception {
     fill(1, 1);
     task.filtered = records(number -> true);
