@@ -170,7 +170,11 @@ final class RedriveEngine implements TaskEngine {
       summaryDue = true;
     } else if (summaryDue && clock.millis() - busyAt >= IDLE_MS) {
       summaryDue = false;
-      LOG.info("{}: {}", task, summary());
+      if (run.report().skipped().containsKey(Skip.MAY_OVERWRITE)) {
+        LOG.warn("{}: {}", task, summary());
+      } else {
+        LOG.info("{}: {}", task, summary());
+      }
       run.recipients().warnings().forEach(warning -> LOG.warn("{}: {}", task, warning));
     }
   }
