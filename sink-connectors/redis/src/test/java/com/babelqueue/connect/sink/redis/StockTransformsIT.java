@@ -181,6 +181,9 @@ ValueToKey ReplaceField$Key HeaderFrom$Key MaskField$Key TimestampConverter$Key 
         source
             ? Map.of("kafka.topic", name, "kafka.key", key, "poison.policy", "dead-letter-topic")
             : Map.of("topics", name));
+    if (source) {
+      settings.put("kafka.timestamp", "auto");
+    }
     put(
         settings,
         "",
