@@ -87,6 +87,8 @@ public final class DeadLetterGraph {
     delayQueues.removeAll(alsoFeedOthers);
     // The settings for dead-letter queues decide about these, even if their messages return.
     delayQueues.removeIf(ParkedQueues::isNamedLikeOne);
+    delayQueues.removeIf(
+        queue -> origins.containsKey(queue) && DelayQueueNames.isForFailures(queue));
   }
 
   /** Returns why a wildcard skips a queue; null for a queue to read. */

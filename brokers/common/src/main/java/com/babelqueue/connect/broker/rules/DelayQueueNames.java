@@ -40,8 +40,10 @@ public final class DelayQueueNames {
    * delay5s} is, and this target is not named as the queue for its failures.
    */
   public static boolean delaysAny(String queue, String target) {
-    return DELAY_WORD.matcher(queue).find()
-        && !target.contains(queue)
-        && !FAILURE_WORD.matcher(target).find();
+    return DELAY_WORD.matcher(queue).find() && !target.contains(queue) && !isForFailures(target);
+  }
+
+  public static boolean isForFailures(String queue) {
+    return FAILURE_WORD.matcher(queue).find();
   }
 }

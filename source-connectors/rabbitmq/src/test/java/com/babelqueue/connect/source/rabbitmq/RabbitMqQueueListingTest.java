@@ -131,16 +131,18 @@ class RabbitMqQueueListingTest {
         .containsExactly("two-failed.later", "two-mail", "two-retry");
   }
 
-  @Test
-  void readsAnIncludedDeadLetterQueueWhoseMessagesReturn() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"dlq", "failed"})
+  void readsAnIncludedDeadLetterQueueWhoseMessagesReturn(String ending) throws Exception {
+    String work = "back" + ending.length() + "-orders";
+    String parked = work + "." + ending;
     broker.createQueue(
-        "back-orders",
-        Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "back-orders.dlq"));
-    broker.createQueue("back-orders.dlq", expiringInto("", "back-orders"));
+        work, Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", parked));
+    broker.createQueue(parked, expiringInto("", work));
 
-    assertThat(read(config(), "back-*")).containsExactly("back-orders");
-    assertThat(read(config("queues.include.dead.letters", "true"), "back-*"))
-        .containsExactly("back-orders", "back-orders.dlq");
+    assertThat(read(config(), work + "*")).containsExactly(work);
+    assertThat(read(config("queues.include.dead.letters", "true"), work + "*"))
+        .containsExactly(work, parked);
   }
 
   /** Dead letters keep their routing keys, so the exchange may route them to either queue. */
