@@ -439,10 +439,10 @@ public abstract class SourceConfig extends BridgeConfig {
   public abstract List<String> queues();
 
   /**
-   * Tells apart queues of the same name on other brokers. Only a source whose stop can make its
-   * broker drop a message needs it (SOURCE-20).
+   * Tells apart queues of the same name, as a virtual host does. Only a source whose stop can make
+   * its broker drop a message needs it (SOURCE-20).
    */
-  public String location() {
+  public String namespace() {
     return "";
   }
 

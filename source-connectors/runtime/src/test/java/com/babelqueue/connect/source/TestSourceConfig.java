@@ -44,7 +44,7 @@ public final class TestSourceConfig extends SourceConfig {
   }
 
   @Override
-  public String location() {
+  public String namespace() {
     return getString("scripted.address");
   }
 

@@ -56,9 +56,9 @@ final class AmqpUri {
     return parsed;
   }
 
-  /** The host and virtual host, without the credentials. */
-  String location() {
-    return String.valueOf(uri.getRawAuthority()).replaceFirst(".*@", "") + uri.getRawPath();
+  String virtualHost() {
+    String path = uri.getPath();
+    return path == null || path.length() < 2 ? "/" : path.substring(1);
   }
 
   boolean tls() {

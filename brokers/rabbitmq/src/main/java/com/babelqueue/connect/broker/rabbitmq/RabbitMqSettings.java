@@ -17,6 +17,7 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.DefaultSaslConfig;
 import com.rabbitmq.client.SocketConfigurator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
@@ -225,9 +226,9 @@ public final class RabbitMqSettings {
     return set || uri == null ? key : URI.key();
   }
 
-  /** Returns a text that differs between brokers and virtual hosts, and holds no secret. */
-  public String location() {
-    return (uri == null ? ADDRESSES.of(config) : uri.location()) + " " + VIRTUAL_HOST.of(config);
+  public String virtualHost() {
+    return Objects.requireNonNullElse(
+        VIRTUAL_HOST.of(config), uri == null ? "/" : uri.virtualHost());
   }
 
   TlsClient tls() {

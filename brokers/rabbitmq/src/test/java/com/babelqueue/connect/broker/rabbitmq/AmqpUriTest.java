@@ -61,6 +61,7 @@ class AmqpUriTest {
     AmqpUri.parse("uri", address).applyTo("uri", factory);
 
     assertThat(factory.getVirtualHost()).isEqualTo(virtualHost);
+    assertThat(AmqpUri.parse("uri", address).virtualHost()).isEqualTo(virtualHost);
     assertThat(
             List.of(
                 factory.getRequestedHeartbeat(),

@@ -110,8 +110,8 @@ public final class RabbitMqSourceConfig extends SourceConfig {
   }
 
   @Override
-  public String location() {
-    return broker().location();
+  public String namespace() {
+    return broker().virtualHost();
   }
 
   @Override

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * task nothing about a failure. Immutable, and the static methods are thread-safe.
  *
  * @param settingsHash the hash of the run's settings
- * @param location the broker that those settings name
+ * @param namespace the virtual host that those settings name
  * @param queues the queues that they name
  * @param nearLimit whether the run had messages that further failures would soon cost their last
  *     deliveries
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 record FailedRun(
     int settingsHash,
-    String location,
+    String namespace,
     List<String> queues,
     boolean nearLimit,
     MessageHistory history,
@@ -48,6 +48,6 @@ record FailedRun(
   private FailedRun after(FailedRun earlier) {
     List<Delivery> all = Stream.concat(earlier.kept.stream(), kept.stream()).toList();
     return new FailedRun(
-        settingsHash, location, queues, nearLimit || earlier.nearLimit, history, all);
+        settingsHash, namespace, queues, nearLimit || earlier.nearLimit, history, all);
   }
 }

@@ -121,20 +121,25 @@ final class LastDeliveries {
    * count, since a connector of the same name may be somebody else's.
    */
   private void inherit(@Nullable FailedRun last, Predicate<Delivery> wanted) {
-    if (last == null || !last.location().equals(config.location())) {
+    if (last == null) {
       return;
     }
     history.addAll(last.history());
-    boolean sameQueues = last.queues().equals(config.queues());
-    List<Delivery> own =
-        last.kept().stream()
-            .filter(delivery -> sameQueues || config.deliveryQueues().contains(delivery.queue()))
-            .filter(wanted)
-            .toList();
+    List<Delivery> own = new ArrayList<>(last.kept().stream().filter(wanted).toList());
+    if (own.removeIf(delivery -> !reads(last, delivery.queue()))) {
+      LOG.warn(
+          "Task {} gives up the messages that its last run kept from queues that it no longer reads. They are lost if their broker has dropped them",
+          task);
+    }
     if (!own.isEmpty()) {
       kept.addAll(own);
       phase = Phase.RESCUING;
     }
+  }
+
+  private boolean reads(FailedRun last, String queue) {
+    return last.namespace().equals(config.namespace())
+        && (last.queues().equals(config.queues()) || config.deliveryQueues().contains(queue));
   }
 
   private Phase afterRescue() {
@@ -308,7 +313,7 @@ final class LastDeliveries {
 
   private void leave(boolean nearLimit, List<Delivery> keep) {
     MessageHistory copy = new MessageHistory(settingsHash).addAll(history);
-    new FailedRun(settingsHash, config.location(), config.queues(), nearLimit, copy, keep)
+    new FailedRun(settingsHash, config.namespace(), config.queues(), nearLimit, copy, keep)
         .leave(task);
     if (!keep.isEmpty()) {
       LOG.warn(
