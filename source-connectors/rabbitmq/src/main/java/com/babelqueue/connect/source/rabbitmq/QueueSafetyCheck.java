@@ -238,19 +238,18 @@ final class QueueSafetyCheck {
   }
 
   /**
-   * Whether the queue is empty or RabbitMQ can deliver its first message, which is then requeued.
-   * Otherwise the connection may be closed.
+   * Whether the queue's first message crashes the channel, which also closes the connection. Any
+   * other message is requeued.
    */
-  boolean delivers(String queue) {
+  boolean crashes(String queue) {
     try (Channel channel = connection.createChannel()) {
       if (channel != null) {
         channel.basicGet(queue, false);
       }
-      return channel != null;
     } catch (IOException | TimeoutException | ShutdownSignalException e) {
       LOG.debug("Cannot get the first message of queue {}", queue, e);
-      return false;
     }
+    return UndeliverableMessages.isCrash(connection.getCloseReason());
   }
 
   /** Whether any queue has ready messages, or cannot be counted. */

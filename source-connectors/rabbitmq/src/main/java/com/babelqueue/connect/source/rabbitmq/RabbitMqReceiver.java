@@ -12,7 +12,6 @@ import com.babelqueue.connect.source.flow.CreditAllocator;
 import com.babelqueue.connect.source.flow.CreditTerms;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -109,11 +108,10 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
     last = opened;
     QueueSafetyCheck queues =
         new QueueSafetyCheck(config, connections.failures(), opened.connection());
-    Map<String, Integer> dropping = inspected.droppingLimits();
     undeliverable.check(
         previous == null ? null : previous.connection().getCloseReason(),
-        dropping,
-        dropping.size() < config.queues().size() ? queues::delivers : null);
+        inspected.droppingLimits(),
+        () -> inspected.with(queue -> !queue.limit().drops()).stream().anyMatch(queues::crashes));
     if (previous != null) {
       opened.awaitRequeued(previous.overflowedQueues(), REQUEUE_WAIT);
     }

@@ -7,10 +7,10 @@ import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.ShutdownSignalException;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +35,7 @@ final class UndeliverableMessages {
   private static final Map<String, Stop> STOPS =
       Collections.synchronizedMap(BoundedMap.byUse(REMEMBERED));
 
-  private record Stop(int settingsHash, int crashes, List<String> suspects) {}
+  private record Stop(int settingsHash, int crashes) {}
 
   private final String task;
   private final int settingsHash;
@@ -43,6 +43,9 @@ final class UndeliverableMessages {
 
   private int crashes;
   private long connectedAt;
+
+  /** Whether this series of crashes comes from a queue that drops nothing. */
+  private boolean harmless;
 
   UndeliverableMessages(RabbitMqSourceConfig config, LongSupplier ticker) {
     this.task = TaskSettings.name(config);
@@ -56,75 +59,78 @@ final class UndeliverableMessages {
    *
    * @param ended why the previous connection has closed; null if there was none
    * @param limits the delivery limit of each queue that drops messages at that limit
-   * @param delivers tries a queue's first message; null if the task has only such queues
+   * @param anotherQueueCrashes tries the task's other queues, on which that drops no message
    * @throws org.apache.kafka.connect.errors.ConnectException if it may not
    */
   void check(
       @Nullable ShutdownSignalException ended,
       Map<String, Integer> limits,
-      @Nullable Predicate<String> delivers) {
+      BooleanSupplier anotherQueueCrashes) {
     long now = ticker.getAsLong();
-    crashes = now - connectedAt < SERIES_GAP.toNanos() ? crashes : 0;
+    if (now - connectedAt >= SERIES_GAP.toNanos()) {
+      crashes = 0;
+      harmless = false;
+    }
     connectedAt = now;
-    if (limits.isEmpty()) {
+    if (limits.isEmpty() || harmless) {
       return;
     }
     int limit = Collections.min(limits.values());
     if (ended == null) {
-      resume(limit);
-    } else if (isCrash(ended) && ++crashes >= Math.max(2, Math.min(MAX_CRASHES, limit - 1))) {
-      stopUnlessCleared(limits.keySet().stream().sorted().toList(), delivers);
+      resume(limit, limits.keySet());
+    } else if (isCrash(ended) && ++crashes >= allowedCrashes(limit)) {
+      harmless = anotherQueueCrashes.getAsBoolean();
+      if (!harmless) {
+        STOPS.put(task, new Stop(settingsHash, crashes));
+        throw failure(limits.keySet(), mayRetry(crashes, limit));
+      }
     }
   }
 
+  /** One crash may have any cause. */
+  private static int allowedCrashes(int limit) {
+    return Math.max(2, Math.min(MAX_CRASHES, limit - 1));
+  }
+
   /**
-   * Lets a restarted task try again, since the message may have been removed. That ends at half of
+   * Whether a restart may try again, since the message may have been removed. That ends at half of
    * the limit, which leaves the rest to workers that do not remember the failure.
    */
-  private void resume(int limit) {
+  private static boolean mayRetry(int crashes, int limit) {
+    return crashes < limit && (crashes <= allowedCrashes(limit) || crashes < limit / 2);
+  }
+
+  private void resume(int limit, Set<String> queues) {
     Stop stop = STOPS.get(task);
     if (stop == null) {
       return;
     }
-    if (stop.settingsHash() == settingsHash && stop.crashes() >= limit / 2) {
-      throw failure(stop, ". Further restarts try again only after a setting has changed");
+    if (stop.settingsHash() == settingsHash && !mayRetry(stop.crashes(), limit)) {
+      throw failure(queues, false);
     }
     STOPS.remove(task);
     crashes = stop.crashes();
   }
 
-  private void stopUnlessCleared(List<String> dropping, @Nullable Predicate<String> delivers) {
-    List<String> suspects = dropping;
-    if (delivers != null) {
-      // The crashes may come from a queue that drops nothing, which is no reason to stop.
-      suspects = dropping.stream().filter(delivers.negate()).limit(1).toList();
-      crashes = suspects.isEmpty() ? 0 : crashes + 1;
-    }
-    if (!suspects.isEmpty()) {
-      Stop stop = new Stop(settingsHash, crashes, suspects);
-      STOPS.put(task, stop);
-      throw failure(stop, "");
-    }
-  }
-
-  private static boolean isCrash(ShutdownSignalException ended) {
-    return ended.getReason() instanceof AMQP.Connection.Close close
+  static boolean isCrash(@Nullable ShutdownSignalException ended) {
+    return ended != null
+        && ended.getReason() instanceof AMQP.Connection.Close close
         && close.getReplyText().equals("INTERNAL_ERROR");
   }
 
-  private RuntimeException failure(Stop stop, String more) {
-    List<String> queues = stop.suspects();
+  private RuntimeException failure(Set<String> queues, boolean mayRetry) {
     return ConnectErrors.fatal(
         ("Task %s stops, since RabbitMQ keeps closing its connection with INTERNAL_ERROR, and would"
                 + " drop messages of %s at the delivery limit. The usual cause is a message that was"
                 + " published over AMQP 1.0 with a uuid or char property, which RabbitMQ cannot"
                 + " deliver over AMQP 0-9-1. If the queue has a dead-letter exchange, or once it has"
-                + " one, set %s=true. Or remove the message with an AMQP 1.0 client, and restart the"
-                + " task%s")
+                + " one, set %s=true. Or remove the message with an AMQP 1.0 client, and %s")
             .formatted(
                 task,
-                queues.size() == 1 ? "queue " + queues.get(0) : "one of its quorum queues",
+                queues.size() == 1 ? "queue " + queues.iterator().next() : "its quorum queues",
                 RabbitMqSourceConfig.DEAD_LETTERS_BY_POLICY,
-                more));
+                mayRetry
+                    ? "restart the task"
+                    : "change any setting, such as reconnect.backoff.max.ms. A plain restart no longer tries, since that would use up the message's deliveries"));
   }
 }

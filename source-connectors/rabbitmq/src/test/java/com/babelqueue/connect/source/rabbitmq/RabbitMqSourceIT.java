@@ -426,7 +426,9 @@ class RabbitMqSourceIT {
   @Test
   void suchAMessageOnAClassicQueueDoesNotStopTheQuorumQueueBesideIt() throws Exception {
     broker.createQueue("stuck", Map.of());
-    broker.createQueue("unstuck");
+    // RabbitMQ refuses to get a single message from such a queue.
+    broker.createQueue(
+        "unstuck", Map.of("x-queue-type", "quorum", "x-single-active-consumer", true));
     publishWithUuid("stuck");
     Map<String, String> settings =
         ConnectFixture.sourceSettings(broker, "stuck,unstuck", "unstuck");

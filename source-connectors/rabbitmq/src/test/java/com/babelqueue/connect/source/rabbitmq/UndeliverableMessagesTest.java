@@ -8,7 +8,6 @@ import com.rabbitmq.client.ShutdownSignalException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.junit.jupiter.api.Test;
@@ -22,7 +21,7 @@ class UndeliverableMessagesTest {
   private final String name = UUID.randomUUID().toString();
   private Map<String, Integer> limits = Map.of("orders", 20);
   private String topic = "orders";
-  private Predicate<String> delivers;
+  private boolean anotherQueueCrashes;
   private long now;
   private Duration pause = Duration.ofSeconds(1);
 
@@ -61,15 +60,25 @@ class UndeliverableMessagesTest {
     int crashes = IntStream.range(0, 30).map(run -> lossesUntilFailure(CRASH)).sum();
 
     assertThat(crashes).isEqualTo(10);
-    assertThatThrownBy(() -> task().check(null, limits, delivers))
+    assertThatThrownBy(() -> task().check(null, limits, () -> anotherQueueCrashes))
         .hasMessageContainingAll("queue orders", "uuid", "rabbitmq.dead.letters.by.policy=true");
     topic = "other";
     assertThat(lossesUntilFailure(CRASH)).isOne();
   }
 
+  @ParameterizedTest
+  @CsvSource({"2, 0", "3, 1", "5, 1", "10, 1"})
+  void oneRestartTriesAgainUnlessThatDropsTheMessage(int limit, int attempts) {
+    limits = Map.of("orders", limit);
+    lossesUntilFailure(CRASH);
+
+    assertThat(lossesUntilFailure(CRASH)).isEqualTo(attempts);
+    assertThat(lossesUntilFailure(CRASH)).isZero();
+  }
+
   @Test
   void crashesOfAnotherQueueFailNothing() {
-    delivers = queue -> true;
+    anotherQueueCrashes = true;
 
     assertThat(lossesUntilFailure(CRASH)).isEqualTo(NEVER);
   }
@@ -84,7 +93,7 @@ class UndeliverableMessagesTest {
         task.check(
             losses == 0 ? null : new ShutdownSignalException(true, false, close, null),
             limits,
-            delivers);
+            () -> anotherQueueCrashes);
       } catch (ConnectException e) {
         return losses;
       }
