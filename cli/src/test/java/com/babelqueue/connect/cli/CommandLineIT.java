@@ -173,7 +173,9 @@ class CommandLineIT {
     post(
         Files.readString(folder.resolve("sink.json"))
             .replace("orders-to-redis\"", "late\", \"initial_state\": \"PAUSED\"")
-            .replace("\"babelqueue\"", "\"auto\""));
+            .replace(
+                "\"babelqueue\"",
+                "\"auto\", \"redis.list.push\": \"right\", \"redis.frame.enabled\": \"envelopes\""));
     Await.until("it has a status", LIMIT, () -> worker.rest().status("late") != null);
     JsonNode late = cli.run("status late --json").exits(0).json().at("/connectors/0");
     assertThat(late.path("lag").asLong()).isEqualTo(3);
