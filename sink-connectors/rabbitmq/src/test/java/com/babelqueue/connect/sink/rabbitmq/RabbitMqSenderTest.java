@@ -54,7 +54,7 @@ class RabbitMqSenderTest extends SenderFixture {
       probes.add(
           SendProbe.of(
               SendProbe.envelope(queue, Envelopes.of(probes.size()).getBytes(UTF_8))
-                  .variables(variable -> urgency)
+                  .variables(variable -> variable.equals("header.urgency") ? urgency : null)
                   .build()));
     }
 

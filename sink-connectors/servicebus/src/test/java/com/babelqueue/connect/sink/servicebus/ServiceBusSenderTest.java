@@ -219,12 +219,14 @@ class ServiceBusSenderTest extends SenderFixture {
   }
 
   @Test
-  void anIdThatIsTooLongIsDigested() throws Exception {
+  void digestsAnIdThatIsTooLong() throws Exception {
     open(queue("orders"), "servicebus.session.id", "${key}");
     String longId = "i".repeat(129);
     byte[] body = Envelopes.of(1).replace(Envelopes.id(1), longId).getBytes(UTF_8);
 
-    deliver(SendProbe.of(SendProbe.envelope("orders", body).variables(key -> longId).build()));
+    deliver(
+        SendProbe.of(
+            SendProbe.envelope("orders", body).variables(Map.of("key", longId)::get).build()));
 
     ServiceBusReceivedMessage taken = takeOne("orders");
     assertThat(taken.getBody().toBytes()).isEqualTo(body);
