@@ -95,12 +95,28 @@ public abstract class PullReceiver<C extends SourceConfig> extends QueueReceiver
   }
 
   /**
-   * The number of pull threads, by default one per queue. Fewer threads require {@link #filled} or
-   * {@link #longPoll}.
+   * The most pull threads, read at each {@link #open}. By default each queue has one. Fewer threads
+   * than queues require {@link #filled} or {@link #longPoll}.
    */
   protected int pullThreads() {
-    return config.queues().size();
+    return Integer.MAX_VALUE;
   }
+
+  /**
+   * Prepares the open connection for pulls from these queues; see {@link #switchQueues}. Pulls from
+   * dropped queues may go on until {@link #forget}. Requires a {@link #longPoll}.
+   *
+   * @return false, the default, if that needs a new connection
+   */
+  protected boolean prepareFor(C other) throws BrokerException {
+    return false;
+  }
+
+  /**
+   * Called on any thread when the last pull from a dropped queue has ended; must not block. The
+   * queue may have been added again meanwhile. Does nothing by default.
+   */
+  protected void forget(String queue) {}
 
   /**
    * Returns those of the idle queues that have messages, without receiving any or waiting. Every
@@ -121,11 +137,15 @@ public abstract class PullReceiver<C extends SourceConfig> extends QueueReceiver
     return null;
   }
 
-  /**
-   * Called on the engine's thread with the deliveries that the engine takes. Deliveries still
-   * buffered when a connection is lost are never passed to this method. Does nothing by default.
-   */
+  /** Called on the engine's thread with the deliveries that the engine takes. */
   protected void handedOver(List<Delivery> deliveries) {}
+
+  /**
+   * Called with deliveries that the engine will never take: with the buffered ones just before
+   * {@link #disconnect}, and on any thread with those of a pull that ends later. Must not block.
+   * Does nothing by default.
+   */
+  protected void discarded(List<Delivery> deliveries) {}
 
   private List<Delivery> handOver(List<Delivery> deliveries) {
     handedOver(deliveries);
@@ -139,8 +159,21 @@ public abstract class PullReceiver<C extends SourceConfig> extends QueueReceiver
   public final void open() throws BrokerException {
     connect();
     credit = new PullCredit(config.queues().size(), budget);
-    threads = new PullThreads(this, config.queues(), credit, threadName);
-    threads.start();
+    threads = new PullThreads(this, credit, threadName);
+    threads.start(config);
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // All of a task's settings have the same class.
+  public final boolean switchQueues(SourceConfig other) throws BrokerException {
+    PullThreads running = threads;
+    if (running == null || !prepareFor((C) other)) {
+      return false;
+    }
+    read(other);
+    credit.queues(config.queues().size());
+    running.read(config);
+    return true;
   }
 
   @Override
@@ -194,7 +227,10 @@ public abstract class PullReceiver<C extends SourceConfig> extends QueueReceiver
 
   @Override
   public final void close() {
-    credit.close();
+    List<Delivery> buffered = credit.close();
+    if (!buffered.isEmpty()) {
+      discarded(buffered);
+    }
     PullThreads ending = threads;
     threads = null;
     if (ending == null) {

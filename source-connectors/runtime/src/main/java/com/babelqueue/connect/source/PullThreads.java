@@ -7,8 +7,11 @@ import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.flow.PullCredit;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
@@ -47,10 +50,9 @@ final class PullThreads {
   private static final int PAUSE_MILLIS = 50;
 
   private final PullReceiver<?> receiver;
-  private final List<String> queues;
   private final PullCredit credit;
   private final String name;
-  private final boolean takesTurns;
+  private final int maxThreads;
   private final int maxExtra;
   private final int batch;
   private final PullReceiver.@Nullable LongPoll longPoll;
@@ -65,8 +67,14 @@ final class PullThreads {
   /** Queues whose last pull was empty, until {@link #watch} adds them to its idle set. */
   private final BlockingQueue<String> emptied = new LinkedBlockingQueue<>();
 
-  /** The {@link #queues}, spelled as in {@link Delivery#queue}. */
-  private final List<String> deliveryQueues;
+  /**
+   * The queues to read, each with its spelling in {@link Delivery#queue}. Written by the engine's
+   * thread; guarded by this.
+   */
+  private volatile Map<String, String> queues = Map.of();
+
+  /** The queues whose pulls have begun and not ended, dropped ones included; guarded by this. */
+  private final Set<String> started = new HashSet<>();
 
   /**
    * The paused queues, spelled as in {@link Delivery#queue}. Written by the engine's thread;
@@ -77,27 +85,43 @@ final class PullThreads {
   /** The pulls that wait for their queue to be resumed; guarded by this. */
   private final List<QueuePulls> parked = new ArrayList<>();
 
-  PullThreads(PullReceiver<?> receiver, List<String> queues, PullCredit credit, String name) {
+  PullThreads(PullReceiver<?> receiver, PullCredit credit, String name) {
     this.receiver = receiver;
-    this.queues = queues;
-    this.deliveryQueues = receiver.config.deliveryQueues();
     this.credit = credit;
     this.name = name;
-    this.takesTurns = receiver.pullThreads() < queues.size();
+    this.maxThreads = receiver.pullThreads();
     this.maxExtra = receiver.extraPulls();
     this.batch = receiver.pullBatch();
     this.longPoll = receiver.longPoll();
-    this.threads = CallPool.of(Math.max(1, receiver.pullThreads() + maxExtra), name);
+    this.threads =
+        CallPool.of((int) Math.min(Integer.MAX_VALUE, (long) maxThreads + maxExtra), name);
     this.idleExecutor = CallPool.of(1, name + "-idle");
   }
 
-  void start() {
-    // Treat each queue as empty until a poll shows otherwise.
+  void start(SourceConfig config) {
+    read(config);
     if (watches()) {
-      emptied.addAll(queues);
       run(idleExecutor, this::watch);
-    } else {
-      queues.forEach(queue -> begin(new QueuePulls(queue), 1));
+    }
+  }
+
+  /**
+   * Begins to pull from the new ones among these queues. The pulls from other queues end once their
+   * calls have returned, so no call is abandoned.
+   */
+  synchronized void read(SourceConfig config) {
+    List<String> wanted = config.queues();
+    List<String> spelled = config.deliveryQueues();
+    Map<String, String> all = new HashMap<>();
+    for (int i = 0; i < wanted.size(); i++) {
+      all.put(wanted.get(i), spelled.get(i));
+    }
+    queues = all;
+    for (String queue : wanted) {
+      if (started.add(queue)) {
+        // Treat each queue as empty until a poll shows otherwise.
+        beginNext(new QueuePulls(queue), 0, 0);
+      }
     }
   }
 
@@ -111,25 +135,51 @@ final class PullThreads {
   }
 
   /**
-   * If the queue is paused, defers the pull until it resumes, frees the pull's credit, and returns
-   * true.
+   * Whether a pull may be made with this credit. Otherwise frees the credit: the pull of a paused
+   * queue waits until the queue resumes, and that of a dropped queue ends.
    */
-  private boolean parkIfPaused(QueuePulls pulls, int slots) {
-    if (paused.isEmpty()) {
+  private boolean mayPull(QueuePulls pulls, int slots) {
+    if (slots == PullCredit.CLOSED) {
       return false;
     }
+    if (paused.isEmpty() && queues.containsKey(pulls.queue())) {
+      return true;
+    }
     synchronized (this) {
-      if (!paused.contains(deliveryQueues.get(queues.indexOf(pulls.queue())))) {
-        return false;
+      String spelled = queues.get(pulls.queue());
+      if (spelled == null) {
+        endPull(pulls);
+      } else if (paused.contains(spelled)) {
+        parked.add(pulls);
+      } else {
+        return true;
       }
-      parked.add(pulls);
     }
     credit.complete(slots, List.of());
-    return true;
+    return false;
+  }
+
+  private void endPull(QueuePulls pulls) {
+    if (pulls.count().decrementAndGet() > 0) {
+      extra.decrementAndGet();
+    } else {
+      started.remove(pulls.queue());
+      receiver.forget(pulls.queue());
+    }
+  }
+
+  private void complete(int slots, List<Delivery> got) {
+    if (!credit.complete(slots, got) && !got.isEmpty()) {
+      receiver.discarded(got);
+    }
+  }
+
+  private boolean takesTurns() {
+    return maxThreads < queues.size();
   }
 
   private boolean watches() {
-    return takesTurns && longPoll == null;
+    return takesTurns() && longPoll == null;
   }
 
   /**
@@ -163,23 +213,23 @@ final class PullThreads {
   private void pull(QueuePulls pulls, int first) throws BrokerException, InterruptedException {
     for (int emptyPulls = first; ; emptyPulls = 0) {
       int slots = emptyPulls == 0 ? credit.acquire(batch) : credit.acquireForEmptyQueue(batch);
-      if (slots == PullCredit.CLOSED || parkIfPaused(pulls, slots)) {
+      if (!mayPull(pulls, slots)) {
         return;
       }
-      boolean othersWait = takesTurns || (emptyPulls == 0 && credit.waiting() > 0);
+      boolean othersWait = takesTurns() || (emptyPulls == 0 && credit.waiting() > 0);
       Duration wait = othersWait ? Duration.ZERO : pullWait(emptyPulls);
       List<Delivery> got = List.of();
       try {
         got = receiver.pull(pulls.queue(), Math.max(1, slots), wait);
       } finally {
-        credit.complete(slots, got);
+        complete(slots, got);
       }
       if (!adaptParallelism(pulls, slots, got.size())) {
         return;
       }
       // Keep pulling a non-empty queue on this thread unless other queues need the thread, since
       // switching threads costs a wakeup.
-      if (takesTurns || got.isEmpty()) {
+      if (takesTurns() || got.isEmpty()) {
         beginNext(pulls, emptyPulls, got.size());
         return;
       }
@@ -189,17 +239,17 @@ final class PullThreads {
   private void await(PullReceiver.LongPoll poll, QueuePulls pulls, int emptyPulls)
       throws InterruptedException {
     int slots = credit.acquireForEmptyQueue(batch);
-    if (slots == PullCredit.CLOSED || parkIfPaused(pulls, slots)) {
+    if (!mayPull(pulls, slots)) {
       return;
     }
     // With many queues, use the longest timeout to save requests. Short timeouts only help the task
     // to stop cleanly.
-    Duration wait = pullWait(takesTurns ? MAX_WAIT_DOUBLINGS + 1 : emptyPulls);
+    Duration wait = pullWait(takesTurns() ? MAX_WAIT_DOUBLINGS + 1 : emptyPulls);
     Future<?> unused =
         poll.begin(pulls.queue(), Math.max(1, slots), wait)
             .whenComplete((got, failure) ->
                 reporting(() -> {
-                  credit.complete(slots, failure == null ? got : List.of());
+                  complete(slots, failure == null ? got : List.of());
                   if (failure != null) {
                     throw Causes.find(failure, BrokerException.class)
                         .orElseThrow(() -> new IllegalStateException(failure));

@@ -6,10 +6,7 @@ package com.babelqueue.connect.source;
  * @param <C> the broker's own settings
  */
 public abstract class QueueReceiver<C extends SourceConfig> implements Receiver {
-  /**
-   * The settings, with the queues to read. Written by the engine's thread while the receiver is
-   * closed; read by any thread.
-   */
+  /** The settings, with the queues to read. Written by the engine's thread; read by any thread. */
   protected volatile C config;
 
   protected QueueReceiver(C config) {

@@ -35,12 +35,26 @@ import org.jspecify.annotations.Nullable;
 public interface Receiver extends AutoCloseable {
   /**
    * Sets the queues for the next {@link #open()}, when a wildcard's matches change (SOURCE-11) or a
-   * queue cannot be read (SOURCE-16). Called while closed, and only for a {@link QueueReceiver} or
-   * a broker that can list its queues. Does nothing by default.
+   * queue cannot be read (SOURCE-16), unless {@link #switchQueues} has set them. Called while
+   * closed, and only for a {@link QueueReceiver} or a broker that can list its queues. Does nothing
+   * by default.
    *
    * @param config the receiver's settings, with the new queues
    */
   default void read(SourceConfig config) {}
+
+  /**
+   * Adds and drops queues on the open connection, so that the other queues lose no delivery, time
+   * or order (SOURCE-11). The {@link #epoch()} stays, and the delivered messages of a dropped queue
+   * can still be settled. A suspended receiver stays suspended.
+   *
+   * @param config the receiver's settings, with the new queues; they hold for later connections too
+   * @return false, the default, if the change needs a reconnect; the receiver is then unchanged
+   * @throws BrokerException as {@link #receive} does; the next connection reads the new queues
+   */
+  default boolean switchQueues(SourceConfig config) throws BrokerException {
+    return false;
+  }
 
   /**
    * Connects and checks that every queue exists. Begins a new {@link #epoch()} if deliveries of the

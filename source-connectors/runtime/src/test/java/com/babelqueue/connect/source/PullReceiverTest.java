@@ -10,11 +10,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A blocking client behind pull threads: nothing is asked for beyond what the engine granted. */
 class PullReceiverTest {
@@ -213,12 +217,67 @@ class PullReceiverTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 9})
+  void addsAndDropsQueuesOnTheOpenConnection(int threads) throws Exception {
+    try (BlockingClient changing = new BlockingClient("a", "b")) {
+      changing.threads = threads;
+      changing.blocks = false;
+      changing.open();
+      changing.receive(10, PLENTY, Duration.ZERO);
+
+      assertThat(changing.switchQueues(configOf("b", "c", "d"))).isTrue();
+      Await.until("a is dropped", LONG, () -> changing.forgotten.contains("a"));
+      changing.pulled.clear();
+      Await.until("the others are read", LONG, () -> changing.pulled.size() >= 3);
+      assertThat(changing.pulled).containsExactlyInAnyOrder("b", "c", "d");
+
+      changing.switchQueues(configOf("a"));
+      Await.until("a is read again", LONG, () -> changing.pulled.contains("a"));
+      assertThat(changing.connects).isEqualTo(1);
+      assertThat(changing.disconnects).isZero();
+    }
+  }
+
+  @Test
+  void handsOnWhatThePullOfADroppedQueueReturns() throws Exception {
+    client.open();
+    client.receive(10, PLENTY, Duration.ZERO);
+    Await.until("the pull is under way", LONG, () -> client.underWay.get() == 1);
+
+    client.switchQueues(configOf("other"));
+    client.answer(2);
+
+    assertThat(client.receive(10, PLENTY, LONG)).hasSize(2);
+  }
+
+  @Test
+  void passesOnWhatNobodyTookBeforeTheClose() throws Exception {
+    client.open();
+    client.receive(100, PLENTY, Duration.ZERO);
+    client.answer(2);
+    Await.until("the next pull has begun", LONG, () -> client.asked.size() == 2);
+
+    client.close();
+
+    assertThat(client.discarded).extracting(Delivery::messageId).isEqualTo(client.produced);
+  }
+
+  private static TestSourceConfig configOf(String... queues) {
+    return new TestSourceConfig(
+        TestSourceConfig.settings("scripted.queues", String.join(",", queues)));
+  }
+
   /** A client whose receive call blocks until the test answers it. */
   private static final class BlockingClient extends PullReceiver<SourceConfig> {
     private final BlockingQueue<Integer> asked = new LinkedBlockingQueue<>();
     private final BlockingQueue<Object> answers = new LinkedBlockingQueue<>();
     private final List<String> produced = new ArrayList<>();
     private final AtomicInteger underWay = new AtomicInteger();
+    private final Set<String> pulled = ConcurrentHashMap.newKeySet();
+    private final Set<String> forgotten = ConcurrentHashMap.newKeySet();
+    private final List<Delivery> discarded = new ArrayList<>();
+    private boolean blocks = true;
     private int threads;
     private int extraPulls;
     private int bytes;
@@ -227,11 +286,34 @@ class PullReceiverTest {
     private int next;
 
     BlockingClient(String... queues) {
-      super(
-          new TestSourceConfig(
-              TestSourceConfig.settings("scripted.queues", String.join(",", queues))),
-          "test-pull");
+      super(configOf(queues), "test-pull");
       threads = queues.length;
+    }
+
+    @Override
+    protected boolean prepareFor(SourceConfig other) {
+      return true;
+    }
+
+    @Override
+    protected LongPoll longPoll() {
+      return blocks
+          ? null
+          : (queue, max, wait) -> {
+            pulled.add(queue);
+            return new CompletableFuture<List<Delivery>>()
+                .completeOnTimeout(List.of(), 5, TimeUnit.MILLISECONDS);
+          };
+    }
+
+    @Override
+    protected void forget(String queue) {
+      forgotten.add(queue);
+    }
+
+    @Override
+    protected void discarded(List<Delivery> deliveries) {
+      discarded.addAll(deliveries);
     }
 
     @Override

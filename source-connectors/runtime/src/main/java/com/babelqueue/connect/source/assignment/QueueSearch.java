@@ -156,13 +156,10 @@ public final class QueueSearch implements AutoCloseable {
     return found == null;
   }
 
-  /**
-   * Returns the task's settings with the queues to read, and clears {@link #hasChanged}. Call it on
-   * the engine's thread, and only if {@link #isEmpty} is false.
-   */
-  public SourceConfig take() {
+  /** Returns {@link #current}, and clears {@link #hasChanged}. Call it on the engine's thread. */
+  public @Nullable SourceConfig take() {
     changed = false;
-    return Objects.requireNonNull(found);
+    return found;
   }
 
   /**

@@ -88,9 +88,6 @@ final class LastDeliveries {
   /** The ticker value since which the task could have received a redelivery, and has not. */
   private long quietSince;
 
-  /** How many queues take turns while the task isolates. */
-  private int turns;
-
   LastDeliveries(
       SourceConfig config,
       RecordMapper mapper,
@@ -146,14 +143,17 @@ final class LastDeliveries {
     return isolating ? Phase.ISOLATING : Phase.RECEIVING;
   }
 
-  /** Notes a new connection, with the queues that wildcards have found for it. */
-  void connected(Set<String> found) {
-    turns = Math.max(config.queues().size(), found.size());
+  /** Notes a new connection. */
+  void connected() {
     quietSince = ticker.getAsLong();
   }
 
-  /** Does what the current phase needs, and moves on to the next. Call it at each step. */
-  void advance() {
+  /**
+   * Does what the current phase needs, and moves on to the next. Call it at each step.
+   *
+   * @param found the queues that a search has chosen for the task
+   */
+  void advance(Set<String> found) {
     if (ticker.getAsLong() - checkedAt >= LATE_RUN_CHECK.toNanos()) {
       checkedAt = ticker.getAsLong();
       // What is still on the broker comes to this run anyway.
@@ -162,13 +162,14 @@ final class LastDeliveries {
     if (phase == Phase.RESCUING && !kept.write()) {
       phase = afterRescue();
       quietSince = ticker.getAsLong();
-    } else if (phase == Phase.ISOLATING && haveRedeliveriesEnded()) {
+    } else if (phase == Phase.ISOLATING && haveRedeliveriesEnded(found)) {
       isolating = false;
       phase = Phase.RECEIVING;
     }
   }
 
-  private boolean haveRedeliveriesEnded() {
+  private boolean haveRedeliveriesEnded(Set<String> found) {
+    int turns = Math.max(config.queues().size(), found.size());
     long now = ticker.getAsLong();
     if (!handoff.isPolled()
         || handoff.unreportedMessages().anyMatch(message -> isWorn(message.delivery()))) {

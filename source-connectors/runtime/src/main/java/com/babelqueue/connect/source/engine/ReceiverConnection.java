@@ -33,6 +33,9 @@ final class ReceiverConnection {
   /** The queues that the receiver reads, if {@link #search} chose them; otherwise null. */
   private @Nullable Set<String> reading;
 
+  /** The settings with changed queues that wait for the next connection; otherwise null. */
+  private @Nullable SourceConfig next;
+
   private boolean replacing;
 
   ReceiverConnection(
@@ -60,7 +63,28 @@ final class ReceiverConnection {
    * Whether a reconnect is due, because the queues changed (SOURCE-11) or after {@link #replace}.
    */
   boolean isOutdated() {
-    return replacing || (search != null && search.hasChanged());
+    return replacing || next != null || (search != null && search.isEmpty());
+  }
+
+  /** Lets the open receiver read the queues that the search has found, or schedules a reconnect. */
+  void followSearch() throws BrokerException {
+    SourceConfig found = takeChange();
+    if (found != null && receiver.switchQueues(found)) {
+      reads(found);
+    }
+  }
+
+  private @Nullable SourceConfig takeChange() {
+    if (search == null || !search.hasChanged()) {
+      return null;
+    }
+    next = search.take();
+    return next;
+  }
+
+  private void reads(SourceConfig found) {
+    reading = Set.copyOf(found.deliveryQueues());
+    next = null;
   }
 
   /**
@@ -102,14 +126,16 @@ final class ReceiverConnection {
     if (search != null && search.isEmpty()) {
       return Long.MAX_VALUE;
     }
-    return isOutdated() ? 0 : reconnector.untilRetry().toNanos();
+    boolean changed = isOutdated() || (search != null && search.hasChanged());
+    return changed ? 0 : reconnector.untilRetry().toNanos();
   }
 
   void open() throws BrokerException {
     replacing = false;
-    if (search != null && search.hasChanged()) {
-      SourceConfig found = search.take();
-      reading = Set.copyOf(found.deliveryQueues());
+    takeChange();
+    SourceConfig found = next;
+    if (found != null) {
+      reads(found);
       receiver.read(found);
     }
     receiver.open();

@@ -173,6 +173,7 @@ public final class SourceEngine {
         return bounded(connection.nanosToRetry());
       }
       connection.check();
+      connection.followSearch();
       drainReports();
       watch.check();
       renewal.run();
@@ -193,7 +194,7 @@ public final class SourceEngine {
         settleAll();
         throw failure;
       }
-      lastDeliveries.advance();
+      lastDeliveries.advance(connection.reading());
       connection.isolate(lastDeliveries.isolates());
       return lastDeliveries.isRescuing() ? pause() : receive();
     } catch (BrokerException e) {
@@ -378,7 +379,7 @@ public final class SourceEngine {
     }
     connection.isolate(lastDeliveries.isolates());
     connection.open();
-    lastDeliveries.connected(connection.reading());
+    lastDeliveries.connected();
     backpressure.connected();
     dropOldEpoch();
     tracking.sessionOver(receiver::hasRolledBack);

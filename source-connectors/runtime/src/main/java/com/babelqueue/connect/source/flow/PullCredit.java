@@ -40,7 +40,9 @@ public final class PullCredit {
    */
   private static final long RECHECK_NANOS = Duration.ofMinutes(10).toNanos();
 
-  private final int queues;
+  /** The number of queues; written by the engine's thread. */
+  private volatile int queues;
+
   private final ByteBudget budget;
   private final PrefetchBuffer<Delivery> buffer;
   private final ReentrantLock lock = new ReentrantLock();
@@ -72,6 +74,11 @@ public final class PullCredit {
     this.queues = queues;
     this.budget = budget;
     this.buffer = new PrefetchBuffer<>(budget);
+  }
+
+  /** Sets the number of queues that share the credit. */
+  public void queues(int count) {
+    queues = count;
   }
 
   /** The signal for wakeups, and for the failure of a pull thread. */
@@ -144,14 +151,16 @@ public final class PullCredit {
     }
   }
 
-  /** Wakes all pull threads with {@link #CLOSED}, and discards the results of pulls in flight. */
-  public void close() {
+  /** Wakes all pull threads with {@link #CLOSED}, and returns the messages that nobody took. */
+  public List<Delivery> close() {
     lock.lock();
     try {
       closed = true;
+      List<Delivery> untaken = buffer.take(Integer.MAX_VALUE, Long.MAX_VALUE);
       buffer.close();
       waiters.forEach(Condition::signal);
       resumed.signalAll();
+      return untaken;
     } finally {
       lock.unlock();
     }
@@ -211,11 +220,18 @@ public final class PullCredit {
     return acquired;
   }
 
-  /** Ends a pull: buffers its messages, and frees the credit that it did not use. */
-  public void complete(int acquired, List<Delivery> pulled) {
+  /**
+   * Ends a pull: buffers its messages, and frees the credit that it did not use.
+   *
+   * @return false after {@link #close}, when the messages stay with the caller
+   */
+  public boolean complete(int acquired, List<Delivery> pulled) {
     boolean awaited;
     lock.lock();
     try {
+      if (closed) {
+        return false;
+      }
       pullsInFlight--;
       outstanding -= acquired;
       credit += suspended ? 0 : acquired - pulled.size();
@@ -228,6 +244,7 @@ public final class PullCredit {
     if (awaited) {
       signal().signal();
     }
+    return true;
   }
 
   private void wakeFirst() {
