@@ -31,6 +31,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -71,6 +72,14 @@ public final class SqsGateway {
 
   /** The answer to every call; null while they pass. Written by the test's thread. */
   private volatile Answer outage;
+
+  /**
+   * The fault of a call, by action and queue; null while none fails. Written by the test's thread.
+   */
+  private volatile BiFunction<String, String, Fault> faults;
+
+  private final Map<String, Long> failedCalls = new ConcurrentHashMap<>();
+  private final Set<InetSocketAddress> clients = ConcurrentHashMap.newKeySet();
 
   /** By what is in a body; written by the test's thread. */
   private volatile Map<String, Duration> lateness = Map.of();
@@ -133,8 +142,29 @@ public final class SqsGateway {
     outage = new Answer(status, error(code).body());
   }
 
-  /** Ends {@link #refuseAll} and {@link #refuseEverything}. */
+  /**
+   * Makes calls fail before they reach the service.
+   *
+   * @param faults gets each call's action and the name of its queue, which is empty if it has none.
+   *     It returns null to let the call pass, and is called by several threads
+   */
+  public void failCalls(BiFunction<String, String, Fault> faults) {
+    this.faults = faults;
+  }
+
+  /** How many calls about a queue have met a {@link Fault}. */
+  public long failedCalls(String queue) {
+    return failedCalls.getOrDefault(queue, 0L);
+  }
+
+  /** How many connections have carried a call. */
+  public int connections() {
+    return clients.size();
+  }
+
+  /** Ends {@link #refuseAll}, {@link #refuseEverything} and {@link #failCalls}. */
   public void refuseNoMore() {
+    faults = null;
     outage = null;
     refused = null;
   }
@@ -211,6 +241,8 @@ public final class SqsGateway {
           DELETED_KEYS.contains(signature.replaceFirst(".*Credential=([^/]*)/.*", "$1"))
               ? error("InvalidClientTokenId")
               : outage;
+      clients.add(exchange.getRemoteAddress());
+      always = always == null ? strike(target, request) : always;
       Answer answer = always == null ? answer(target, request) : always;
       exchange.getResponseHeaders().add("Content-Type", "application/x-amz-json-1.0");
       byte[] body = answer.body().getBytes(UTF_8);
@@ -223,6 +255,33 @@ public final class SqsGateway {
       }
       write(exchange.getResponseBody(), body);
     }
+  }
+
+  /**
+   * Applies a call's fault, and returns its response; null if it has no fault.
+   *
+   * @throws IOException to close the connection without a response
+   */
+  private Answer strike(String target, byte[] request) throws IOException {
+    BiFunction<String, String, Fault> current = faults;
+    if (current == null) {
+      return null;
+    }
+    JsonNode call = JSON.readTree(request);
+    String queue =
+        call.path("QueueUrl").asText(call.path("QueueName").asText()).replaceAll(".*/", "");
+    Fault fault = current.apply(target.replace(ACTION, ""), queue);
+    if (fault == null) {
+      return null;
+    }
+    failedCalls.merge(queue, 1L, Long::sum);
+    if (fault == Fault.SERVER_ERROR) {
+      return new Answer(500, error("InternalError").body());
+    }
+    while (fault == Fault.SILENCE && current.equals(faults) && !threads.isShutdown()) {
+      LockSupport.parkNanos(NANOS_PER_SECOND / 10);
+    }
+    throw new IOException("the call gets no response");
   }
 
   private void write(OutputStream to, byte[] body) throws IOException {
@@ -396,6 +455,16 @@ public final class SqsGateway {
   void close() {
     server.stop(0);
     threads.shutdownNow();
+  }
+
+  /** How a call fails. */
+  public enum Fault {
+    /** The response has the status 500. */
+    SERVER_ERROR,
+    /** The connection is closed without a response. */
+    RESET,
+    /** There is no response, and the connection is closed only once the faults have changed. */
+    SILENCE
   }
 
   private record QueueRefusal(String target, String queue, String code) {}
