@@ -183,7 +183,8 @@ final class PulsarSession implements PushReceiver.Session {
   /**
    * Changes a topic's prefetch window. A window of zero replaces the idle topic's consumer, the
    * only way to revoke its permits. An Exclusive or Failover consumer is kept, since a standby
-   * would take over; its permits are just no longer counted.
+   * would take over; its permits are just no longer counted. So is a disconnected one, since all
+   * topics would wait for its successor to subscribe.
    */
   private void apply(Grant<String> grant, long now) {
     String topic = grant.queue();
@@ -200,7 +201,7 @@ final class PulsarSession implements PushReceiver.Session {
         .ifPresent(idle -> {
           credit.ended(topic);
           credit.granted(topic, 1, now);
-          if (isOnlyReader()) {
+          if (isOnlyReader() || !idle.isConnected()) {
             idle.queue().resize(1);
             return;
           }

@@ -374,13 +374,8 @@ class PulsarReceiverFlowTest extends ReceiverFixture {
             "max.in.flight.messages", "100"));
     List<String> before = consumerNames(idle);
 
-    for (String busy : List.of(idle, topic)) {
-      broker.send(busy, numbers(1, 400));
-      for (int i = 0; i < 400; i++) {
-        ticker.addAndGet(Duration.ofMillis(12).toNanos());
-        assertThat(receiver.accept(receive(1))).isEmpty();
-      }
-    }
+    readABacklog(idle);
+    readABacklog(topic);
 
     assertThat(consumerNames(idle)).hasSize(1).isEqualTo(before);
     broker.send(idle, numbers(1, 80));
@@ -388,6 +383,35 @@ class PulsarReceiverFlowTest extends ReceiverFixture {
       List<Delivery> next = receive(1);
       assertThat(bodies(next)).containsExactly(number);
       receiver.accept(next);
+    }
+  }
+
+  /** A topic that is unavailable looks idle, and a new consumer could not subscribe to it. */
+  @Test
+  void anUnavailableTopicThatWasBusyDoesNotStopTheOthers() throws Exception {
+    String unavailable = topic + "-unavailable";
+    broker.createQueue(unavailable);
+    open(Map.of("pulsar.topics", topic + "," + unavailable, "max.in.flight.messages", "100"));
+
+    readABacklog(unavailable);
+
+    broker.admin().refuseSharedConsumers(true);
+    try {
+      broker.breakQueue(unavailable);
+      readABacklog(topic);
+    } finally {
+      broker.admin().refuseSharedConsumers(false);
+    }
+  }
+
+  /** Takes long enough, by the receiver's clock, for the other topics to count as idle. */
+  private void readABacklog(String busy) throws Exception {
+    broker.send(busy, numbers(1, 400));
+    for (String number : numbers(1, 400)) {
+      ticker.addAndGet(Duration.ofMillis(12).toNanos());
+      List<Delivery> next = receive(1);
+      assertThat(bodies(next)).containsExactly(number);
+      assertThat(receiver.accept(next)).isEmpty();
     }
   }
 

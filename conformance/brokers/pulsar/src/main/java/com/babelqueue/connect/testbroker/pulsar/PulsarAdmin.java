@@ -145,6 +145,14 @@ public final class PulsarAdmin {
     }
   }
 
+  /** Makes all topics refuse further Shared consumers, or accept them again. */
+  public void refuseSharedConsumers(boolean refuses) throws IOException, InterruptedException {
+    send(
+        "POST",
+        "namespaces/public/default/subscriptionTypesEnabled",
+        refuses ? "[\"Exclusive\"]" : "[]");
+  }
+
   /** Acknowledges all messages of the topic's subscription. */
   public void clearBacklog(String topic) throws IOException, InterruptedException {
     send(
