@@ -15,7 +15,10 @@ import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.PullReceiver;
+import com.babelqueue.connect.source.PushReceiver;
+import com.babelqueue.connect.source.QueueReceiver;
 import com.babelqueue.connect.source.Receiver;
+import com.babelqueue.connect.source.SourceConfig;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +26,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
@@ -193,7 +197,7 @@ public abstract class ReceiverContract {
     awaitEmpty();
   }
 
-  /** The engine reconnects like this after an overflow, a long silence or a change of queues. */
+  /** The engine reconnects like this after an overflow or a long silence. */
   @Test
   void aReleasedMessageComesAgainAlsoAfterAReconnect() throws Exception {
     assumeAQueue();
@@ -331,6 +335,120 @@ public abstract class ReceiverContract {
       broker.send(busy, numbers(0, 40));
       assertBodies(receiveAndAccept(40, 12), numbers(0, 40));
     }
+  }
+
+  /** SOURCE-11. The first queue has unsettled and prefetched messages, and more that wait. */
+  @Test
+  void aNewMatchCostsTheOtherQueuesNoDeliveryAndNoConnection() throws Exception {
+    String added = queue + "-added";
+    broker.send(queue, numbers(0, 40));
+    open(queue, 20);
+    List<Delivery> all = receive(3, 3);
+    broker.createQueue(added);
+    broker.send(added, numbers(0, 30));
+
+    boolean switched = changeQueues(queue + "," + added, all);
+    all.addAll(receiveAndAccept(70 - all.size(), 10));
+
+    assertDeliveredOnce(all, queue, 40);
+    assertDeliveredOnce(all, added, 30);
+    assertThat(switched).as("the connection stays").isEqualTo(switchesQueues());
+    awaitEmpty();
+  }
+
+  /** SOURCE-11 and SOURCE-16. The lost queue has an unsettled message, and returns later. */
+  @Test
+  void aLostMatchCostsTheOtherQueuesNoDeliveryAndNoConnection() throws Exception {
+    String lost = queue + "-lost";
+    broker.createQueue(lost);
+    broker.send(lost, List.of("last"));
+    open(lost + "," + queue, 20);
+    List<Delivery> all = receive(1, 1);
+    broker.send(queue, numbers(0, 40));
+    all.addAll(receive(2, 2));
+    if (reportsDeletedQueues()) {
+      broker.breakQueue(lost);
+      assertThat(awaitFailure(all).isOfPlace()).isTrue();
+      assertThat(receiver.dropFailedQueue()).isEqualTo(lost);
+    }
+
+    boolean switched = changeQueues(queue, all);
+    all.addAll(receiveAndAccept(41 - all.size(), 10));
+
+    assertDeliveredOnce(all, queue, 40);
+    assertThat(switched).as("the connection stays").isEqualTo(switchesQueues());
+    awaitEmpty();
+    if (reportsDeletedQueues()) {
+      broker.createQueue(lost);
+      broker.send(lost, List.of("back"));
+      assertThat(changeQueues(lost + "," + queue, new ArrayList<>())).isTrue();
+      assertBodies(receiveAndAccept(1, 1), List.of("back"));
+    }
+  }
+
+  /** Whether the receiver implements {@link Receiver#switchQueues}. */
+  protected boolean switchesQueues() {
+    return true;
+  }
+
+  /** Whether the broker ends the consumer of a deleted queue, and the receiver can drop it. */
+  protected boolean reportsDeletedQueues() {
+    return receiver instanceof PushReceiver && switchesQueues();
+  }
+
+  private BrokerException awaitFailure(List<Delivery> received) {
+    return Await.value(
+        "the receiver notices",
+        LIMIT,
+        () -> {
+          try {
+            received.addAll(receiver.receive(1, Long.MAX_VALUE, WAIT));
+            return Optional.empty();
+          } catch (BrokerException e) {
+            return Optional.of(e);
+          }
+        });
+  }
+
+  /**
+   * Changes the queues as the engine does, and acknowledges the messages.
+   *
+   * @param unsettled also receives the messages that come late
+   * @return false if that took a reconnect
+   */
+  private boolean changeQueues(String queues, List<Delivery> unsettled) throws Exception {
+    Map<String, String> settings = settings(queues, broker.address());
+    settings.put("max.in.flight.messages", "20");
+    SourceConfig next = ((QueueReceiver<?>) receiver(ClientTimeouts.generous(settings))).config();
+    boolean switched = receiver.switchQueues(next);
+    if (!switched) {
+      receiver.throttle();
+      unsettled.addAll(receiver.late());
+    }
+    if (!unsettled.isEmpty()) {
+      assertThat(receiver.accept(unsettled)).isEmpty();
+    }
+    if (!switched) {
+      List<Delivery> late = new ArrayList<>(receiver.drain(LIMIT));
+      Collections.reverse(late);
+      receiver.release(late);
+      receiver.close();
+      receiver.read(next);
+      receiver.open();
+    }
+    return switched;
+  }
+
+  private void assertDeliveredOnce(List<Delivery> all, String from, int count) {
+    List<Delivery> own = all.stream().filter(delivery -> delivery.queue().equals(from)).toList();
+    assertBodies(own, numbers(0, count));
+    assertThat(
+            bodies(
+                own.stream()
+                    .filter(one -> one.isRedelivered() || one.deliveryCount() > 1)
+                    .toList()))
+        .as("redeliveries")
+        .isEmpty();
   }
 
   /** As with a group for each order. A receiver that waits for more of each does not finish. */

@@ -22,6 +22,11 @@ public final class NamedQueues {
     return noted;
   }
 
+  /** Whether a task's queues include the matches of a wildcard. */
+  public static boolean hasWildcard(SourceConfig task) {
+    return task.originals().containsKey(KEY);
+  }
+
   /** Whether a task reads this queue only because a wildcard matches it. */
   public static boolean isMatch(SourceConfig task, String queue) {
     return task.originals().get(KEY) instanceof String names

@@ -76,6 +76,12 @@ public abstract class PushReceiver<C extends SourceConfig, Q, S extends PushRece
   }
 
   @Override
+  public final @Nullable String dropFailedQueue() {
+    S open = session;
+    return open == null ? null : open.dropFailedQueue();
+  }
+
+  @Override
   public final void wakeup() {
     S open = session;
     if (open != null) {
@@ -135,6 +141,11 @@ public abstract class PushReceiver<C extends SourceConfig, Q, S extends PushRece
      */
     default boolean mayRequeueOverflow() {
       return true;
+    }
+
+    /** See {@link Receiver#dropFailedQueue}. */
+    default @Nullable String dropFailedQueue() {
+      return null;
     }
 
     /** Closes the connection, leaving unsettled messages to the broker. Never throws. */

@@ -13,6 +13,11 @@ public abstract class QueueReceiver<C extends SourceConfig> implements Receiver 
     this.config = config;
   }
 
+  /** The settings, with the queues to read. */
+  public final C config() {
+    return config;
+  }
+
   @Override
   @SuppressWarnings("unchecked") // All of a task's settings have the same class.
   public void read(SourceConfig other) {

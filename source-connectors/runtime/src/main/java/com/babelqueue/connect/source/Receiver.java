@@ -49,11 +49,23 @@ public interface Receiver extends AutoCloseable {
    * can still be settled. A suspended receiver stays suspended.
    *
    * @param config the receiver's settings, with the new queues; they hold for later connections too
-   * @return false, the default, if the change needs a reconnect; the receiver is then unchanged
+   * @return false, the default, if the change needs a reconnect. Until then the engine neither
+   *     receives nor switches again
    * @throws BrokerException as {@link #receive} does; the next connection reads the new queues
    */
   default boolean switchQueues(SourceConfig config) throws BrokerException {
     return false;
+  }
+
+  /**
+   * Stops reading the queue whose failure this receiver has just thrown, and keeps the connection
+   * for the others (SOURCE-16). {@link #switchQueues} follows, and may add the queue again.
+   *
+   * @return the queue; null, the default, if the failure needs a reconnect or no other queue is
+   *     left
+   */
+  default @Nullable String dropFailedQueue() {
+    return null;
   }
 
   /**

@@ -14,9 +14,11 @@ import com.babelqueue.connect.source.assignment.QueuePatterns;
 import com.babelqueue.connect.source.assignment.QueueSearch;
 import com.babelqueue.connect.source.engine.EngineWalk;
 import com.babelqueue.connect.source.engine.SourceMetrics;
+import com.babelqueue.connect.source.offsets.TransactionsOfConnect;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -227,6 +229,118 @@ class QueueSearchTest {
   }
 
   @Test
+  void dropsFailedQueuesWithoutAReconnect() throws Exception {
+    EngineWalk walk = walkOverThreeQueues(new TestTicker());
+    connector.unreadable = "gone";
+
+    fail(walk, "q-gone-1", "q-gone-2");
+    Await.until(
+        "both are skipped",
+        LIMIT,
+        () -> {
+          walk.poll();
+          return walk.broker.switches.contains(List.of("q-stays"));
+        });
+
+    assertThat(walk.broker.opens).isOne();
+    assertThat(search.unreadable()).containsOnlyKeys("q-gone-1", "q-gone-2");
+  }
+
+  /** The receiver would fail to add the queue, and reconnect. */
+  @Test
+  void reportsNoChangeWhileAFailedQueueAwaitsItsProbe() {
+    start("q-*", "q-1", "q-2");
+    listing.queues = List.of("q-1", "q-2", "q-3");
+    Await.until("the new one is found", LIMIT, search::hasChanged);
+    search.close();
+    awaitEndOfSearch();
+
+    search.recheck("q-1");
+
+    assertThat(search.hasChanged()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 2", "11, 1"})
+  void readsARecreatedQueueAgainAndBacksOffIfItFailsAtOnce(int seconds, int opens)
+      throws Exception {
+    TestTicker ticker = new TestTicker();
+    EngineWalk walk = walkOverThreeQueues(ticker);
+
+    fail(walk, "q-gone-1");
+    Await.until(
+        "it is added again", LIMIT, () -> walk.poll().isEmpty() && !walk.broker.switches.isEmpty());
+    assertThat(walk.broker.switches).containsExactly(List.of("q-gone-1", "q-gone-2", "q-stays"));
+    assertThat(walk.broker.opens).isOne();
+
+    ticker.advance(Duration.ofSeconds(seconds));
+    fail(walk, "q-gone-1");
+    ticker.advance(Duration.ofSeconds(1));
+    walk.poll();
+
+    assertThat(walk.broker.opens).isEqualTo(opens);
+  }
+
+  @Test
+  void reconnectsAfterAQueueFailsUnderExactlyOnce() throws Exception {
+    EngineWalk walk = walkOverThreeQueues(new TestTicker(), new TransactionsOfConnect());
+
+    fail(walk, "q-gone-1");
+
+    assertThat(walk.broker.closes).isOne();
+  }
+
+  @Test
+  void switchesNoQueuesOnceTheReceiverHasAskedForAReconnect() throws Exception {
+    EngineWalk walk = walkOverThreeQueues(new TestTicker());
+    walk.broker.switchesQueues = false;
+    walk.broker.send(TestEnvelopes.numbered(0));
+    assertThat(walk.poll()).as("the record that delays the reconnect").hasSize(1);
+
+    for (String only : List.of("q-stays", "q-new")) {
+      listing.queues = List.of(only);
+      Await.until(
+          "it is found",
+          LIMIT,
+          () ->
+              !search.isEmpty()
+                  && search.current().queues().equals(List.of(only))
+                  && search.hasChanged());
+      walk.poll();
+    }
+
+    assertThat(walk.broker.switches).containsExactly(List.of("q-stays"));
+  }
+
+  private EngineWalk walkOverThreeQueues(TestTicker ticker) throws Exception {
+    return walkOverThreeQueues(ticker, null);
+  }
+
+  private EngineWalk walkOverThreeQueues(TestTicker ticker, TransactionsOfConnect offsets)
+      throws Exception {
+    listing.queues = List.of("q-gone-1", "q-gone-2", "q-stays");
+    start("q-*");
+    Await.until("they are found", LIMIT, search::hasChanged);
+    ScriptedBroker broker = new ScriptedBroker(ticker);
+    broker.switchesQueues = true;
+    EngineWalk walk = new EngineWalk(ticker, broker, search, null, offsets);
+    walk.poll();
+    return walk;
+  }
+
+  /** Lets one receive fail for each of these queues. */
+  private static void fail(EngineWalk walk, String... queues) throws InterruptedException {
+    Iterator<String> failing = List.of(queues).iterator();
+    walk.broker.whileReceiving(() -> {
+      if (failing.hasNext()) {
+        walk.broker.failedQueue = failing.next();
+        throw BrokerException.unavailable("the broker cancelled a consumer", null);
+      }
+    });
+    walk.poll();
+  }
+
+  @Test
   void whatOneLookMissesOrSeesIsNotBelieved() {
     start("orders-*", "orders-1");
     for (List<String> odd : List.of(List.<String>of(), List.of("orders-1", "orders-short"))) {
@@ -375,6 +489,10 @@ class QueueSearchTest {
     start("orders-*", "orders-1");
     search.close();
 
+    awaitEndOfSearch();
+  }
+
+  private static void awaitEndOfSearch() {
     Await.until(
         "its thread ends",
         LIMIT,

@@ -45,6 +45,16 @@ public final class ScriptedBroker implements Receiver {
   public int acceptCalls;
   public int receiveCalls;
   public int opens;
+
+  /** What {@link #dropFailedQueue} returns. */
+  public String failedQueue;
+
+  /** Whether {@link #switchQueues} succeeds. */
+  public boolean switchesQueues;
+
+  /** The queues of each {@link #switchQueues} call. */
+  public final List<List<String>> switches = new ArrayList<>();
+
   public int suspends;
   public int throttles;
   public List<Delivery> held = List.of();
@@ -207,6 +217,17 @@ public final class ScriptedBroker implements Receiver {
     }
     sessionLost = false;
     overflowed = false;
+  }
+
+  @Override
+  public synchronized boolean switchQueues(SourceConfig config) {
+    switches.add(config.queues());
+    return switchesQueues;
+  }
+
+  @Override
+  public synchronized String dropFailedQueue() {
+    return failedQueue;
   }
 
   @Override

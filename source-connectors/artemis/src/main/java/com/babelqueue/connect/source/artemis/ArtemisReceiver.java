@@ -66,9 +66,25 @@ final class ArtemisReceiver extends PushReceiver<ArtemisSourceConfig, String, Qu
   protected void check(QueueSession opened) throws BrokerException {
     id.connected();
     opened.check(false);
-    if (!opened.isClassic()) {
-      limits.lookUp(config, opened.attachment());
+    lookUpLimits(opened);
+  }
+
+  private void lookUpLimits(QueueSession open) {
+    if (!open.isClassic()) {
+      limits.lookUp(config, open.attachment());
     }
+  }
+
+  /** Does not check new queues, since the search has just probed them. */
+  @Override
+  public boolean switchQueues(SourceConfig other) throws BrokerException {
+    QueueSession open = session();
+    read(other);
+    if (!open.switchTo(config.queues(), Prefixes.resolve(config))) {
+      return false;
+    }
+    lookUpLimits(open);
+    return true;
   }
 
   @Override

@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.artemis;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.artemis.ArtemisConnections;
 import com.babelqueue.connect.broker.artemis.ArtemisFailures;
+import com.babelqueue.connect.broker.artemis.ConnectionLoss;
 import com.babelqueue.connect.broker.artemis.DestinationName;
 import com.babelqueue.connect.broker.artemis.ManagementClient;
 import com.babelqueue.connect.broker.artemis.ManagementLookup;
@@ -22,6 +23,24 @@ final class Prefixes {
   private Prefixes() {}
 
   /**
+   * Resolves the names on a connection of its own, where the broker's responses do not count as a
+   * source's prefetch. Connects only if a name has a prefix.
+   */
+  static Attachment resolve(ArtemisSourceConfig config) throws BrokerException {
+    if (prefixed(config).isEmpty()) {
+      return config.attachment();
+    }
+    ArtemisConnections connections =
+        new ArtemisConnections(config.broker(), config.connectorName() + "-search");
+    JmsConnection connection = connections.open(factory -> {}, ConnectionLoss.IGNORED_LOSS);
+    try {
+      return resolve(connection, config, connections.failures());
+    } finally {
+      ArtemisConnections.close(connection);
+    }
+  }
+
+  /**
    * Returns the configured {@link Attachment} with the queue names as the broker knows them.
    * Queries the broker only if a name has a prefix.
    *
@@ -37,10 +56,7 @@ final class Prefixes {
           ArtemisSourceConfig.SUBSCRIPTION.key(),
           "has no shared subscriptions over AMQP; remove this setting and read queues instead");
     }
-    List<String> prefixed =
-        config.queues().stream()
-            .filter(queue -> DestinationName.parse(queue).type() != null)
-            .toList();
+    List<String> prefixed = prefixed(config);
     for (String name : prefixed) {
       if (DestinationName.parse(name).type() == RoutingType.MULTICAST) {
         ArtemisConnections.needArtemis(
@@ -96,6 +112,12 @@ final class Prefixes {
                   + " for topics."));
       return attachment;
     }
+  }
+
+  private static List<String> prefixed(ArtemisSourceConfig config) {
+    return config.queues().stream()
+        .filter(queue -> DestinationName.parse(queue).type() != null)
+        .toList();
   }
 
   /**

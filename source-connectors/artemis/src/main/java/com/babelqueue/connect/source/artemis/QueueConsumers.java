@@ -6,6 +6,7 @@ import com.babelqueue.connect.broker.artemis.ArtemisFailures;
 import com.babelqueue.connect.broker.artemis.internal.WriteBatch;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.QueueChange;
 import com.babelqueue.connect.source.flow.ByteBudget;
 import com.babelqueue.connect.source.flow.CreditAllocator;
 import com.babelqueue.connect.source.flow.CreditAllocator.Grant;
@@ -15,7 +16,9 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -69,7 +72,7 @@ final class QueueConsumers {
   /** How many messages to take from one queue before moving to the next. */
   private static final int TURN = 10;
 
-  private final List<String> queues;
+  private final List<String> queues = new ArrayList<>();
   private final Function<String, Session> sessions;
   private final SessionSignals signals;
   private final ArtemisPrefetch prefetch;
@@ -85,6 +88,9 @@ final class QueueConsumers {
 
   private final Map<MessageConsumer, Link> byConsumer = new LinkedHashMap<>();
 
+  /** The queues that are no longer read, while they have unsettled messages. */
+  private final Map<String, Link> dropped = new HashMap<>();
+
   /** The paused queues that the last poll skipped, although they may have messages. */
   private final Set<Link> skipped = new HashSet<>();
 
@@ -93,6 +99,9 @@ final class QueueConsumers {
    * names.
    */
   private Attachment attachment;
+
+  /** The queue whose closed consumer {@link #checkOpen} has reported; null if there is none. */
+  private @Nullable String failed;
 
   private boolean open;
 
@@ -118,7 +127,6 @@ final class QueueConsumers {
       DeliveryLimits limits,
       ArtemisFailures failures,
       LongSupplier ticker) {
-    this.queues = queues;
     this.attachment = attachment;
     this.sessions = sessions;
     this.signals = signals;
@@ -129,7 +137,76 @@ final class QueueConsumers {
     this.failures = failures;
     this.ticker = ticker;
     this.openFrom = ticker.getAsLong();
-    queues.forEach(queue -> links.put(queue, new Link(queue)));
+    queues.forEach(this::add);
+  }
+
+  private void add(String queue) {
+    queues.add(queue);
+    links.put(queue, new Link(queue));
+  }
+
+  /**
+   * Reads these queues from now on, and leaves the consumers of the others open. New queues get
+   * their consumers from {@link #ensureOpen}.
+   *
+   * @param resolved the attachment with the broker's names of these queues
+   * @return false if that takes a new connection, as for a dropped queue that returns before its
+   *     messages are settled
+   */
+  boolean switchTo(List<String> next, Attachment resolved) {
+    QueueChange change = QueueChange.between(queues, next);
+    if (change.added().stream().anyMatch(dropped::containsKey)
+        || !change.dropped().stream().allMatch(this::drop)) {
+      return false;
+    }
+    attachment = resolved;
+    change.added().forEach(this::add);
+    change.added().forEach(credit::add);
+    return true;
+  }
+
+  /** Throws if the broker has closed a consumer. */
+  void checkOpen() throws BrokerException {
+    SessionSignals.Closed closed = signals.closed.peek();
+    if (closed != null) {
+      Link link = byConsumer.get(closed.consumer());
+      failed = link == null ? null : link.queue;
+      throw closed.failure();
+    }
+  }
+
+  /** See {@link com.babelqueue.connect.source.Receiver#dropFailedQueue}. */
+  @Nullable String dropFailedQueue() {
+    String queue = failed;
+    failed = null;
+    return queue != null && queues.size() > 1 && drop(queue) ? queue : null;
+  }
+
+  /**
+   * Stops reading a queue.
+   *
+   * @return false if the queue still has a consumer. The client does not tell how much that has
+   *     buffered, so closing it alone would leave those bytes in the budget
+   */
+  private boolean drop(String queue) {
+    Link link = link(queue);
+    for (MessageConsumer consumer : Arrays.asList(link.consumer, link.placeholder)) {
+      if (consumer != null
+          && !signals.closed.removeIf(closed -> closed.consumer().equals(consumer))) {
+        return false;
+      }
+    }
+    prefetch.withdraw(attachment.nameOf(queue));
+    byConsumer.remove(link.consumer);
+    link.consumer = null;
+    links.remove(queue);
+    queues.remove(queue);
+    credit.remove(queue);
+    leftInTurn = 0;
+    if (link.unsettled > 0) {
+      dropped.put(queue, link);
+    }
+    return true;
   }
 
   /**
@@ -246,7 +323,13 @@ final class QueueConsumers {
   }
 
   void settled(Delivery delivery) {
-    link(delivery.queue()).unsettled--;
+    Link link = links.get(delivery.queue());
+    if (link != null) {
+      link.unsettled--;
+    } else {
+      dropped.computeIfPresent(
+          delivery.queue(), (queue, gone) -> --gone.unsettled > 0 ? gone : null);
+    }
   }
 
   /**

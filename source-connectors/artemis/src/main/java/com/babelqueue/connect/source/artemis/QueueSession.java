@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.apache.qpid.jms.JmsConnection;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One connection with its JMS sessions and consumers.
@@ -111,20 +112,35 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
    */
   void check(boolean trial) throws BrokerException {
     Attachment attachment = Prefixes.resolve(connection, config, failures);
-    try {
-      do {
-        sessions.add(connection.createSession(false, INDIVIDUAL_ACKNOWLEDGE));
-      } while (sessions.size()
-          < Math.min(MAX_SESSIONS, config.queues().size() / QUEUES_PER_SESSION));
-    } catch (JMSException e) {
-      throw failures.inUse("cannot open a session", e);
-    }
+    openSessions(config.queues().size());
     consumers.probe(trial ? attachment.forTrial() : attachment);
     if (epoch > 1) {
       // The broker may still be requeuing what the last session had buffered.
       consumers.postpone();
     }
     DeadLetterAddresses.check(connection, config, attachment);
+  }
+
+  private void openSessions(int queues) throws BrokerException {
+    try {
+      while (sessions.size() < Math.max(1, Math.min(MAX_SESSIONS, queues / QUEUES_PER_SESSION))) {
+        sessions.add(connection.createSession(false, INDIVIDUAL_ACKNOWLEDGE));
+      }
+    } catch (JMSException e) {
+      throw failures.inUse("cannot open a session", e);
+    }
+  }
+
+  /** See {@link QueueConsumers#switchTo}. */
+  boolean switchTo(List<String> queues, Attachment resolved) throws BrokerException {
+    signals.signal.check();
+    openSessions(queues.size());
+    return consumers.switchTo(queues, resolved);
+  }
+
+  @Override
+  public @Nullable String dropFailedQueue() {
+    return consumers.dropFailedQueue();
   }
 
   Attachment attachment() {
@@ -144,6 +160,7 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
   List<Delivery> receive(int maxMessages, long maxBytes, Duration wait)
       throws BrokerException, InterruptedException {
     signals.signal.check();
+    consumers.checkOpen();
     if (classic && unsettled > 0) {
       consumers.postpone();
     }
@@ -195,6 +212,7 @@ final class QueueSession implements PushReceiver.Session, AutoCloseable {
 
   void suspend() throws BrokerException {
     signals.signal.check();
+    consumers.checkOpen();
     consumers.suspend();
   }
 

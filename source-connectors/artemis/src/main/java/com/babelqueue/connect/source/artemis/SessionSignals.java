@@ -6,7 +6,9 @@ import com.babelqueue.connect.broker.artemis.ConnectionLoss;
 import com.babelqueue.connect.source.flow.WakeupSignal;
 import jakarta.jms.MessageConsumer;
 import java.util.LinkedHashSet;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionSignals extends ConnectionLoss {
   final WakeupSignal signal = new WakeupSignal();
+
+  /** The consumers that the broker has closed, until the engine's thread drops their queues. */
+  final Queue<Closed> closed = new ConcurrentLinkedQueue<>();
 
   private final ArtemisFailures failures;
 
@@ -54,8 +59,15 @@ final class SessionSignals extends ConnectionLoss {
 
   @Override
   public void onConsumerClosed(MessageConsumer consumer, @Nullable Throwable cause) {
-    signal.fail(
-        BrokerException.unavailable(
-            "the broker closed a consumer; check whether its queue was deleted", cause));
+    closed.add(new Closed(consumer, cause));
+    signal.wakeup();
+  }
+
+  /** A consumer that the broker has closed. */
+  record Closed(MessageConsumer consumer, @Nullable Throwable cause) {
+    BrokerException failure() {
+      return BrokerException.unavailable(
+          "the broker closed a consumer; check whether its queue was deleted", cause);
+    }
   }
 }

@@ -28,4 +28,10 @@ class PulsarReceiverContractTest extends ReceiverContract {
   protected Map<String, String> forGroups() {
     return Map.of("pulsar.subscription.type", "Key_Shared");
   }
+
+  /** The client follows a pattern by itself. */
+  @Override
+  protected boolean switchesQueues() {
+    return false;
+  }
 }

@@ -21,9 +21,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -92,6 +94,12 @@ final class ChannelConsumers {
    */
   private final Set<Running> parked = new HashSet<>();
 
+  /** The consumers that the broker has cancelled. The client's threads add to it. */
+  private final Queue<QueueConsumer> cancelled = new ConcurrentLinkedQueue<>();
+
+  /** The queues that are no longer read, and whose messages may be among the {@link #orphans}. */
+  private final Set<String> dropped = new HashSet<>();
+
   private long tags;
 
   /**
@@ -134,7 +142,64 @@ final class ChannelConsumers {
     this.credit = credit;
     this.inspected = inspected;
     this.failures = failures;
-    channels.all().forEach(channel -> channel.setDefaultConsumer(new Unregistered(channel)));
+    listenOnChannels();
+  }
+
+  private void listenOnChannels() {
+    channels.all().stream()
+        .filter(channel -> channel.getDefaultConsumer() == null)
+        .forEach(channel -> channel.setDefaultConsumer(new Unregistered(channel)));
+  }
+
+  /** Returns a consumer that the broker has cancelled; null if there is none. */
+  @Nullable QueueConsumer firstCancelled() {
+    return cancelled.peek();
+  }
+
+  /**
+   * Adds queues, which get their consumers from {@link #adjust}.
+   *
+   * @return false if that takes a new connection. It does for a dropped queue whose messages may be
+   *     unsettled, since their acknowledgements could settle those of a new queue of that name
+   */
+  boolean add(List<String> queues) throws BrokerException {
+    if (orphans == 0) {
+      for (String queue : dropped) {
+        channels.forget(queue);
+        unregistered.values().removeIf(consumer -> consumer.queue().equals(queue));
+        endedTags.remove(queue);
+      }
+      dropped.clear();
+    }
+    if (queues.stream().anyMatch(dropped::contains) || !channels.add(queues)) {
+      return false;
+    }
+    listenOnChannels();
+    queues.forEach(credit::add);
+    return true;
+  }
+
+  /**
+   * Stops reading a queue. Its buffered and unsettled messages stay valid.
+   *
+   * @return false if the queue still has a consumer. Cancelling that could block the channel, since
+   *     the queue may be dropped for not responding
+   */
+  boolean drop(String queue) {
+    Running consumer = running.get(queue);
+    if (consumer != null) {
+      if (!cancelled.contains(consumer.consumer)) {
+        return false;
+      }
+      orphans += delivered(consumer);
+      parked.remove(consumer);
+      running.remove(queue);
+    }
+    cancelled.removeIf(ended -> ended.queue().equals(queue));
+    credit.remove(queue);
+    channels.drop(queue);
+    dropped.add(queue);
+    return true;
   }
 
   /** Whether {@link #suspend} would stop any consumer. */
@@ -327,6 +392,10 @@ final class ChannelConsumers {
     QueueConsumer consumer =
         new QueueConsumer(
             channels.of(queue), queue, epoch, buffer, null, inspected.of(queue).limit());
+    consumer.onCancel(() -> {
+      cancelled.add(consumer);
+      buffer.signal().wakeup();
+    });
     String tag = registered ? null : "babelqueue-" + ++tags;
     if (tag != null) {
       unregistered.put(tag, consumer);

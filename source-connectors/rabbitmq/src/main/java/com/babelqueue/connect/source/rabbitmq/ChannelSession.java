@@ -8,6 +8,7 @@ import com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.PushReceiver;
+import com.babelqueue.connect.source.QueueChange;
 import com.babelqueue.connect.source.flow.CreditAllocator;
 import com.babelqueue.connect.source.flow.PrefetchBuffer;
 import com.babelqueue.connect.source.flow.WakeupSignal;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One connection with its channels. Delivery tags are valid only in this session, which is one
@@ -44,7 +46,6 @@ final class ChannelSession implements PushReceiver.Session {
 
   private static final EscapingLogger LOG = EscapingLogger.of(ChannelSession.class);
 
-  private final List<String> queues;
   private final boolean exactlyOnce;
   private final RabbitMqFailures failures;
   private final CreditAllocator<String> credit;
@@ -55,6 +56,12 @@ final class ChannelSession implements PushReceiver.Session {
   private final PrefetchBuffer<Delivery> buffer;
   private final ChannelConsumers consumers;
   private final WaitingRedeliveries redeliveries = new WaitingRedeliveries();
+
+  /** The queues being read. The client's threads read it too. */
+  private volatile List<String> queues;
+
+  /** The queue whose cancelled consumer {@link #receive} has reported; null if there is none. */
+  private @Nullable String failed;
 
   private boolean suspended;
   private boolean drained;
@@ -126,18 +133,64 @@ final class ChannelSession implements PushReceiver.Session {
     }
   }
 
-  /** Checks that the queues exist, or declares them. */
-  void declareQueues(RabbitMqSourceConfig config) throws BrokerException {
+  /** Checks that these queues exist, or declares them. */
+  void declareQueues(RabbitMqSourceConfig config, List<String> some) throws BrokerException {
     List<Boolean> allowed =
         ParallelCalls.ask(
-            queues,
+            some,
             QueueChannels.leftForInspection(connection),
             "rabbitmq-open",
             queue ->
                 config
                     .declarationOf(queue)
                     .apply(connection, queue, RabbitMqSourceConfig.QUEUES.key(), failures));
-    mayCount = !allowed.contains(false);
+    mayCount &= !allowed.contains(false);
+  }
+
+  /**
+   * Reads the configured queues from now on, and leaves the consumers of the others running.
+   *
+   * @return false if that takes a new connection
+   */
+  boolean switchQueues(RabbitMqSourceConfig config) throws BrokerException {
+    buffer.signal().check();
+    QueueChange change = QueueChange.between(queues, config.queues());
+    if (!change.dropped().stream().allMatch(this::drop)) {
+      return false;
+    }
+    if (!change.added().isEmpty()) {
+      declareQueues(config, change.added());
+    }
+    if (!consumers.add(change.added())) {
+      return false;
+    }
+    queues = config.queues();
+    return true;
+  }
+
+  private boolean drop(String queue) {
+    if (!consumers.drop(queue)) {
+      return false;
+    }
+    queues = queues.stream().filter(other -> !other.equals(queue)).toList();
+    return true;
+  }
+
+  @Override
+  public @Nullable String dropFailedQueue() {
+    String queue = failed;
+    failed = null;
+    return queue != null && queues.size() > 1 && drop(queue) ? queue : null;
+  }
+
+  /** Throws if the session has failed, or the broker has cancelled a queue's consumer. */
+  private void checkConsumers() throws BrokerException {
+    buffer.signal().check();
+    QueueConsumer cancelled = consumers.firstCancelled();
+    if (cancelled != null) {
+      failed = cancelled.queue();
+      throw cancelled.cancellation();
+    }
   }
 
   Connection connection() {
@@ -152,13 +205,13 @@ final class ChannelSession implements PushReceiver.Session {
   /** See {@link com.babelqueue.connect.source.Receiver#receive}. */
   List<Delivery> receive(int maxMessages, long maxBytes, Duration wait)
       throws BrokerException, InterruptedException {
-    buffer.signal().check();
+    checkConsumers();
     suspended = false;
     consumers.adjust(buffer.bytes() < maxBytes);
     boolean brief = credit.hasWaiting() || buffer.hasRefused();
     buffer.await(brief && wait.compareTo(CreditAllocator.TURN) > 0 ? CreditAllocator.TURN : wait);
     // Messages pushed before a failure cannot be settled: their delivery tags are no longer valid.
-    buffer.signal().check();
+    checkConsumers();
     List<Delivery> taken = buffer.take(maxMessages, maxBytes);
     if (!taken.isEmpty()) {
       for (Delivery delivery : taken) {
@@ -173,7 +226,7 @@ final class ChannelSession implements PushReceiver.Session {
 
   /** See {@link ChannelConsumers#passHeld}. */
   void passHeld(List<Delivery> held) throws BrokerException, InterruptedException {
-    buffer.signal().check();
+    checkConsumers();
     consumers.passHeld(held);
   }
 
@@ -213,7 +266,7 @@ final class ChannelSession implements PushReceiver.Session {
    * would requeue messages in transit out of order, and raise their delivery count.
    */
   void cancelIfSuspended() throws BrokerException, InterruptedException {
-    buffer.signal().check();
+    checkConsumers();
     if (suspended
         && consumers.areRunning()
         && !buffer.hasRefused()
@@ -298,6 +351,7 @@ final class ChannelSession implements PushReceiver.Session {
       return;
     }
     buffer.forEach(redeliveries::note);
+    redeliveries.retain(queues);
     try {
       redeliveries.takeAll(channels, Math.max(1, credit.safeCapacity()), wait);
     } catch (IOException | ShutdownSignalException e) {
@@ -366,7 +420,7 @@ final class ChannelSession implements PushReceiver.Session {
     buffer.signal().check();
     if (drained) {
       if (!overlaps) {
-        channels.close(failures);
+        channels.close();
       }
       return;
     }
@@ -397,7 +451,7 @@ final class ChannelSession implements PushReceiver.Session {
     }
     next.consumers.startPlaceholders(next.queues);
     try {
-      channels.close(failures);
+      channels.close();
     } catch (BrokerException e) {
       // A failure here must not end the next session, which now has the only consumers.
       LOG.debug("Cannot close the channels of the last connection", e);

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +23,7 @@ import java.util.function.Function;
 /**
  * The channels on which a connection consumes: as few as the {@link BrokerLimits} allow. A queue
  * stays on its channel, so its messages arrive, are acknowledged and are requeued in their order.
- * The set of channels does not change once open.
+ * Further queues may add channels, and no channel closes before the others.
  */
 final class QueueChannels {
   /**
@@ -33,9 +34,17 @@ final class QueueChannels {
 
   private static final String THREADS = "rabbitmq-channels";
 
-  private final List<Channel> all;
+  private final Connection connection;
+  private final BrokerLimits limits;
+  private final RabbitMqFailures failures;
+  private final ShutdownListener closed;
+  private final List<Channel> all = new ArrayList<>();
   private final Map<String, Channel> byQueue = new HashMap<>();
   private final Map<Channel, DeliveryTags> tags = new HashMap<>();
+
+  /** The number of queues that are read on each channel. */
+  private final Map<Channel, Integer> load = new HashMap<>();
+
   private final boolean spareConsumer;
 
   /**
@@ -50,6 +59,10 @@ final class QueueChannels {
       RabbitMqFailures failures,
       ShutdownListener closed)
       throws BrokerException {
+    this.connection = connection;
+    this.limits = limits;
+    this.failures = failures;
+    this.closed = closed;
     int count = count(queues.size(), limits.queuesPerChannel(), connection);
     int maxPerChannel = (queues.size() + count - 1) / count;
     if (maxPerChannel > limits.consumersPerChannel()) {
@@ -64,14 +77,56 @@ final class QueueChannels {
           null);
     }
     spareConsumer = maxPerChannel < limits.consumersPerChannel();
-    all =
-        ParallelCalls.ask(
-            Collections.nCopies(count, connection), THREADS, on -> open(on, failures));
-    all.forEach(channel -> channel.addShutdownListener(closed));
-    all.forEach(channel -> tags.put(channel, new DeliveryTags()));
+    openUpTo(count);
     for (int i = 0; i < queues.size(); i++) {
-      byQueue.put(queues.get(i), all.get(i % count));
+      assign(queues.get(i), all.get(i % count));
     }
+  }
+
+  private void openUpTo(int count) throws BrokerException {
+    if (count <= all.size()) {
+      return;
+    }
+    for (Channel channel :
+        ParallelCalls.ask(
+            Collections.nCopies(count - all.size(), connection),
+            THREADS,
+            on -> open(on, failures))) {
+      channel.addShutdownListener(closed);
+      all.add(channel);
+      tags.put(channel, new DeliveryTags());
+      load.put(channel, 0);
+    }
+  }
+
+  private void assign(String queue, Channel channel) {
+    byQueue.put(queue, channel);
+    load.merge(channel, 1, Integer::sum);
+  }
+
+  /**
+   * Gives further queues a channel.
+   *
+   * @return false if the broker's limits do not allow that; the connection must then be closed
+   */
+  boolean add(List<String> queues) throws BrokerException {
+    int total = queues.size() + load.values().stream().mapToInt(Integer::intValue).sum();
+    openUpTo(count(total, limits.queuesPerChannel(), connection));
+    for (String queue : queues) {
+      assign(
+          queue,
+          Collections.min(all, Comparator.comparing(channel -> load.getOrDefault(channel, 0))));
+    }
+    return Collections.max(load.values()) <= limits.consumersPerChannel() - (spareConsumer ? 1 : 0);
+  }
+
+  /** Frees a queue's place on its channel. Its messages can be settled until {@link #forget}. */
+  void drop(String queue) {
+    load.merge(of(queue), -1, Integer::sum);
+  }
+
+  void forget(String dropped) {
+    byQueue.remove(dropped);
   }
 
   /**
@@ -147,7 +202,7 @@ final class QueueChannels {
   }
 
   /** Closes the channels, and returns once the broker has handled all that was sent on them. */
-  void close(RabbitMqFailures failures) throws BrokerException {
+  void close() throws BrokerException {
     ParallelCalls.ask(
         all,
         THREADS,

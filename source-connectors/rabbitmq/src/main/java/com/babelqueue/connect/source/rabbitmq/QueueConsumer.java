@@ -53,6 +53,9 @@ final class QueueConsumer extends DefaultConsumer {
   private final Redeliveries redeliveries;
   private final CountDownLatch ended = new CountDownLatch(1);
 
+  /** See {@link #onCancel}. Written by the engine's thread before consuming begins. */
+  private volatile Runnable onCancel;
+
   /** See {@link #firstPosition()}. Written by the client's thread. */
   private volatile @Nullable Long firstPosition;
 
@@ -83,7 +86,7 @@ final class QueueConsumer extends DefaultConsumer {
   /**
    * @param queue the queue's configured name
    * @param epoch the channel's epoch
-   * @param buffer receives the deliveries, and a failure if the broker cancels the consumer
+   * @param buffer receives the deliveries
    * @param streamOffset where to start in a stream; null for any other queue
    */
   QueueConsumer(
@@ -100,6 +103,7 @@ final class QueueConsumer extends DefaultConsumer {
     this.epoch = epoch;
     this.buffer = buffer;
     this.streamOffset = streamOffset;
+    this.onCancel = () -> buffer.signal().fail(cancellation());
   }
 
   String queue() {
@@ -278,17 +282,22 @@ final class QueueConsumer extends DefaultConsumer {
   }
 
   /**
-   * Fails the session when the broker cancels the consumer: its queue was deleted, or moved to
-   * another node.
+   * Reports that the broker has cancelled the consumer: its queue was deleted, or moved to another
+   * node.
    */
   @Override
   public void handleCancel(String consumerTag) {
-    buffer
-        .signal()
-        .fail(
-            BrokerException.unavailable(
-                "the broker cancelled the consumer of queue " + queue, null));
+    onCancel.run();
     ended.countDown();
+  }
+
+  /** Replaces what the broker's cancellation causes, by default the failure of the buffer. */
+  void onCancel(Runnable action) {
+    onCancel = action;
+  }
+
+  BrokerException cancellation() {
+    return BrokerException.unavailable("the broker cancelled the consumer of queue " + queue, null);
   }
 
   @Override

@@ -68,12 +68,10 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
 
   @Override
   protected ChannelSession connect() throws BrokerException {
-    // With many queues, the allocator may exceed its limit by one message per queue, so subtract
-    // the number of queues.
-    int max = Math.max(1, limits.unacknowledged() - config.queues().size());
     allowed =
-        max < SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config)
-            ? new CreditAllocator<>(max, credit.budget(), CreditTerms.refilledOnSettlement())
+        isLimitedByBroker()
+            ? new CreditAllocator<>(
+                brokerLimit(), credit.budget(), CreditTerms.refilledOnSettlement())
             : credit;
     ChannelSession opened =
         ChannelSession.open(
@@ -89,7 +87,7 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
     try {
       // Skip the existence check if the inspection covers it; with many queues it takes seconds.
       if (!inspected.isEmpty() || config.declaration().declares() || config.queues().size() == 1) {
-        opened.declareQueues(config);
+        opened.declareQueues(config, config.queues());
       }
       inspected.update(config, connections.failures(), opened.connection());
       if (last != null) {
@@ -100,6 +98,35 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
       opened.close();
       throw e;
     }
+  }
+
+  /**
+   * The capacity that the broker allows. With many queues, the allocator may exceed its capacity by
+   * one message per queue.
+   */
+  private int brokerLimit() {
+    return Math.max(1, limits.unacknowledged() - config.queues().size());
+  }
+
+  private boolean isLimitedByBroker() {
+    return brokerLimit() < SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config);
+  }
+
+  private long largestDelivery() {
+    return (long) SourceConfig.MAX_RECORD_BYTES.of(config) + OVERHEAD;
+  }
+
+  /** Returns false if the broker's limit or the pinned windows leave no capacity for new queues. */
+  @Override
+  public boolean switchQueues(SourceConfig other) throws BrokerException {
+    ChannelSession open = session();
+    read(other);
+    if (isLimitedByBroker() || !open.switchQueues(config)) {
+      return false;
+    }
+    inspected.update(config, connections.failures(), open.connection());
+    return allowed.repin(
+        Set.copyOf(inspected.with(QueueTraits::singleActiveConsumer)), largestDelivery());
   }
 
   @Override
@@ -117,8 +144,7 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
     }
     queues.awaitResponses(inspected.with(QueueTraits::quorum), REQUEUE_WAIT);
     List<String> singleActive = inspected.with(QueueTraits::singleActiveConsumer);
-    allowed.pin(
-        Set.copyOf(singleActive), (long) SourceConfig.MAX_RECORD_BYTES.of(config) + OVERHEAD);
+    allowed.pin(Set.copyOf(singleActive), largestDelivery());
     if (!singleActive.isEmpty() && previous == null) {
       LOG.info(
           "Queue {} has a single active consumer, so its prefetch stays at {}. For a higher rate, lower {} or raise {}",

@@ -165,7 +165,7 @@ final class StreamReceiver extends QueueReceiver<RabbitMqSourceConfig> {
     PrefetchBuffer<Delivery> pushed = new PrefetchBuffer<>(allocator.budget());
     buffer = pushed;
     if (channels != null) {
-      channels.close(failures);
+      channels.close();
     }
     QueueChannels fresh =
         new QueueChannels(

@@ -9,6 +9,7 @@ import com.rabbitmq.client.Envelope;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -52,6 +53,11 @@ final class WaitingRedeliveries {
     } else if (!queues.isEmpty()) {
       queues.remove(delivery.queue());
     }
+  }
+
+  /** Forgets all queues but these. */
+  void retain(Collection<String> read) {
+    queues.retainAll(read);
   }
 
   /**

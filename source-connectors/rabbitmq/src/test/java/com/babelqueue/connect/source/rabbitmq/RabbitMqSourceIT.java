@@ -115,14 +115,13 @@ class RabbitMqSourceIT {
     broker.channel().queueDelete(other);
     broker.send(queue, ReceiverFixture.numbers(1, 20_000));
 
-    // The reconnect can repeat messages.
     try (TopicReader reader = fixture.kafka().committedReader(queue)) {
       List<ConsumerRecord<byte[], byte[]>> records =
           reader.readUntil(
               read -> read.stream().anyMatch(record -> text(record.value()).equals("20000")),
               ConnectFixture.LIMIT);
 
-      assertThat(records.stream().map(record -> text(record.value())).distinct().skip(1))
+      assertThat(records.stream().map(record -> text(record.value())).skip(2))
           .isEqualTo(ReceiverFixture.numbers(1, 20_000));
     }
   }
@@ -334,13 +333,12 @@ class RabbitMqSourceIT {
 
     broker.channel().queueDelete("left-1");
     Await.until(
-        "the broker ends its consumer",
-        LIMIT,
-        () -> !TaskCounters.of("left").get("ConnectionsLost").equals(0L));
+        "it is skipped", LIMIT, () -> TaskCounters.of("left").get("UnreadableQueues").equals(1L));
     broker.send("left-2", List.of(Envelopes.of(1)));
 
     assertThat(fixture.records("left", 1)).hasSize(1);
     fixture.awaitEmpty("left-2");
+    assertThat(TaskCounters.of("left").get("ConnectionsLost")).isEqualTo(0L);
   }
 
   @Test

@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The source stays the active consumer, whatever its flow control does (SOURCE-19). */
 @SystemTest
@@ -39,6 +40,40 @@ class SingleActiveConsumerTest extends ReceiverFixture {
 
     assertThat(takenByStandby).hasValue(0);
     assertThat(bodies(all)).isEqualTo(numbers(1, 3_020));
+  }
+
+  /** Twelve further queues need a second channel. */
+  @ParameterizedTest
+  @ValueSource(strings = {"classic", "quorum"})
+  void aWaitingConsumerGetsNothingWhenOtherQueuesComeAndGo(String type) throws Exception {
+    declareSingle(type);
+    publishNumbers(20);
+    open(Map.of());
+    List<Delivery> all = receiveAsTheEngineDoes(20);
+    startStandby();
+    List<String> others = numbers(1, 12).stream().map(number -> queue + "-" + number).toList();
+    for (String other : others) {
+      broker.createQueue(other, Map.of("x-queue-type", other.endsWith("-1") ? type : "classic"));
+      broker.send(other, List.of(other));
+    }
+
+    String queues = queue + "," + String.join(",", others);
+    assertThat(receiver.switchQueues(config(Map.of("rabbitmq.queues", queues)))).isTrue();
+    List<Delivery> ofOthers = receive(12);
+    for (String other : others) {
+      channel.queueDelete(other);
+      assertThat(outage()).hasMessageContaining(other);
+      assertThat(receiver.dropFailedQueue()).isEqualTo(other);
+    }
+    assertThat(receiver.switchQueues(config(Map.of()))).isTrue();
+    receiver.accept(ofOthers);
+    broker.send(queue, numbers(21, 60));
+    all.addAll(receiveAsTheEngineDoes(40));
+
+    assertThat(bodies(ofOthers)).containsExactlyInAnyOrderElementsOf(others);
+    assertThat(bodies(all)).isEqualTo(numbers(1, 60));
+    assertThat(takenByStandby).hasValue(0);
+    assertThat(receiver.epoch()).as("connections").isOne();
   }
 
   @Test

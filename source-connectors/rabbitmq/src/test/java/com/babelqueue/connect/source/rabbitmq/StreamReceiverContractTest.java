@@ -19,4 +19,10 @@ class StreamReceiverContractTest extends ReceiverContract {
     return new StreamReceiver(
         new RabbitMqSourceConfig(settings), queues -> Map.of(), System::nanoTime);
   }
+
+  /** A reconnect costs no delivery, since it continues at the next offset. */
+  @Override
+  protected boolean switchesQueues() {
+    return false;
+  }
 }

@@ -19,4 +19,10 @@ class ListReceiverContractTest extends ReceiverContract {
   protected Receiver receiver(Map<String, String> settings) {
     return new ListReceiver(new RedisSourceConfig(settings), Clock.systemUTC());
   }
+
+  /** A reconnect costs no delivery, since a list counts none. */
+  @Override
+  protected boolean switchesQueues() {
+    return false;
+  }
 }

@@ -19,4 +19,10 @@ class StreamReceiverContractTest extends ReceiverContract {
   protected Receiver receiver(Map<String, String> settings) {
     return new StreamReceiver(new RedisSourceConfig(settings), Clock.systemUTC());
   }
+
+  /** A reconnect keeps the pending entries. */
+  @Override
+  protected boolean switchesQueues() {
+    return false;
+  }
 }

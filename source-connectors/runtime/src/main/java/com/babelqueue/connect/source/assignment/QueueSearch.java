@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -78,6 +79,9 @@ public final class QueueSearch implements AutoCloseable {
    * thread.
    */
   private final AtomicReference<@Nullable BrokerException> lost = new AtomicReference<>();
+
+  /** The queues that wait for their {@link #recheck}. Added by the engine's thread. */
+  private final Set<String> suspects = ConcurrentHashMap.newKeySet();
 
   private volatile boolean closed;
 
@@ -141,9 +145,12 @@ public final class QueueSearch implements AutoCloseable {
     thread.start();
   }
 
-  /** Whether queues were added or removed since the last {@link #take}. Any thread. */
+  /**
+   * Whether queues were added, removed or rechecked since the last {@link #take}. False while a
+   * {@link #recheck} is pending, since the settings may still name its queue. Any thread.
+   */
   public boolean hasChanged() {
-    return changed;
+    return changed && suspects.isEmpty();
   }
 
   /** The task's settings with the queues to read; null if there are no queues. Any thread. */
@@ -168,6 +175,15 @@ public final class QueueSearch implements AutoCloseable {
    */
   public void refused(BrokerException failure) {
     lost.set(failure);
+    refusals.release();
+  }
+
+  /**
+   * Probes at once a queue that the receiver has dropped after a failure. {@link #hasChanged}
+   * follows, with the queue unless it is unreadable. Call it on the engine's thread.
+   */
+  public void recheck(String queue) {
+    suspects.add(queue);
     refusals.release();
   }
 
@@ -218,13 +234,18 @@ public final class QueueSearch implements AutoCloseable {
   }
 
   private void select() throws BrokerException, InterruptedException {
+    Set<String> rechecked = Set.copyOf(suspects);
     try {
-      selection.update(matches, lost.getAndSet(null));
+      selection.update(matches, lost.getAndSet(null), rechecked);
     } finally {
       // Named queues are read even if the probe of the wildcard matches fails.
       List<String> queues = selection.readable();
       if (!closed && !queues.equals(reading)) {
         read(queues);
+      }
+      if (!rechecked.isEmpty()) {
+        changed = true;
+        suspects.removeAll(rechecked);
       }
     }
   }

@@ -80,9 +80,11 @@ final class QueueSelection {
    *
    * @param matches the queues that wildcards match now
    * @param failure why the task has lost its connection since the last call; null if it has not
+   * @param suspects queues that have failed on a connection that goes on; only these are probed
+   *     again
    * @throws BrokerException when the broker fails for all queues alike
    */
-  void update(Set<String> matches, @Nullable BrokerException failure)
+  void update(Set<String> matches, @Nullable BrokerException failure, Set<String> suspects)
       throws BrokerException, InterruptedException {
     Set<String> wanted = new LinkedHashSet<>(named);
     wanted.addAll(matches);
@@ -99,7 +101,9 @@ final class QueueSelection {
     List<String> probed =
         wanted.stream()
             .filter(queue ->
-                !queue.equals(blamed) && (isDue(queue) || (failure != null && reads(queue))))
+                !queue.equals(blamed)
+                    && (isDue(queue)
+                        || ((failure != null || suspects.contains(queue)) && reads(queue))))
             .toList();
     failures.putAll(new UnreadableQueueFinder(attempt, readable(), (int) round).unreadable(probed));
     for (String queue : probed) {

@@ -9,6 +9,8 @@ import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.assignment.QueueSearch;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -29,12 +31,19 @@ final class ReceiverConnection {
   private final Isolation isolation;
   private final RepeatedWarnings warnings;
   private final SourceMetrics metrics;
+  private final LongSupplier ticker;
 
   /** The queues that the receiver reads, if {@link #search} chose them; otherwise null. */
   private @Nullable Set<String> reading;
 
   /** The settings with changed queues that wait for the next connection; otherwise null. */
   private @Nullable SourceConfig next;
+
+  /**
+   * The ticker value of each queue's latest failure, if that was recent; see {@link
+   * #dropFailedQueue}.
+   */
+  private final Map<String, Long> failedAt = new HashMap<>();
 
   private boolean replacing;
 
@@ -53,6 +62,7 @@ final class ReceiverConnection {
     this.isolation = new Isolation(task, receiver, metrics, ticker);
     this.warnings = warnings;
     this.metrics = metrics;
+    this.ticker = ticker;
   }
 
   boolean isOpen() {
@@ -68,6 +78,9 @@ final class ReceiverConnection {
 
   /** Lets the open receiver read the queues that the search has found, or schedules a reconnect. */
   void followSearch() throws BrokerException {
+    if (next != null) {
+      return;
+    }
     SourceConfig found = takeChange();
     if (found != null && receiver.switchQueues(found)) {
       reads(found);
@@ -172,6 +185,33 @@ final class ReceiverConnection {
    */
   boolean outlives(BrokerException failure) {
     return search != null && isOpen() && failure.isOfPlace();
+  }
+
+  /**
+   * Keeps the connection after a failure that it {@link #outlives}, if the receiver can drop the
+   * queue. The search then decides whether the queue is read again (SOURCE-16).
+   *
+   * @return false if the task must reconnect. So it must if the queue fails again at once, since
+   *     only a reconnect backs off
+   */
+  boolean dropFailedQueue(BrokerException failure) {
+    String queue = receiver.dropFailedQueue();
+    if (queue == null || search == null) {
+      return false;
+    }
+    long now = ticker.getAsLong();
+    failedAt.values().removeIf(time -> now - time >= Reconnector.LASTING.toNanos());
+    if (failedAt.put(queue, now) != null) {
+      return false;
+    }
+    warnings.warn(
+        "dropped",
+        "Task {} stops reading queue {} until it can be read again, and keeps reading the others: {}",
+        task,
+        queue,
+        failure.getMessage());
+    search.recheck(queue);
+    return true;
   }
 
   /** Notes a successful settlement, which ends an outage. */

@@ -62,6 +62,7 @@ public final class SourceEngine {
   private final HeldMessages held;
   private final StoppedQueues stopped;
   private final boolean severalQueues;
+  private final boolean exactlyOnce;
   private final ReceiverConnection connection;
   private final ProducerWatch watch;
   private final RepeatedWarnings warnings;
@@ -107,6 +108,7 @@ public final class SourceEngine {
     this.held = new HeldMessages(inFlight, ticker);
     this.stopped = new StoppedQueues(config, handoff, ticker);
     this.severalQueues = search != null || config.queues().size() > 1;
+    this.exactlyOnce = config.isExactlyOnce();
 
     this.settlements =
         new Settlements(receiver, settlers, inFlight, held, tracking, warnings, metrics, ticker);
@@ -198,12 +200,7 @@ public final class SourceEngine {
       connection.isolate(lastDeliveries.isolates());
       return lastDeliveries.isRescuing() ? pause() : receive();
     } catch (BrokerException e) {
-      if (postponed == null && connection.outlives(e)) {
-        postponed = e;
-        postponedAt = ticker.getAsLong();
-      } else {
-        disconnect(e);
-      }
+      recover(e);
       return Duration.ZERO;
     } catch (ConnectException e) {
       connection.close();
@@ -214,6 +211,19 @@ public final class SourceEngine {
       LOG.debug("Task {}: the client failed unexpectedly", name, e);
       disconnect(BrokerException.outage("the client failed unexpectedly: " + e, e));
       return Duration.ZERO;
+    }
+  }
+
+  /**
+   * Drops a failed queue, or else ends the connection. Exactly-once always ends it: the queue's
+   * node may have crashed, and the tracking expects redeliveries only on a new connection.
+   */
+  private void recover(BrokerException failure) throws InterruptedException {
+    if (postponed != null || !connection.outlives(failure)) {
+      disconnect(failure);
+    } else if (exactlyOnce || !connection.dropFailedQueue(failure)) {
+      postponed = failure;
+      postponedAt = ticker.getAsLong();
     }
   }
 

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.flow;
 
+import com.babelqueue.connect.source.NamedQueues;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.flow.CreditTerms.Refill;
 import java.time.Duration;
@@ -53,10 +54,21 @@ public final class CreditAllocator<Q> {
   }
 
   public static <Q> CreditAllocator<Q> of(SourceConfig config, CreditTerms terms) {
-    return new CreditAllocator<>(
-        SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config),
-        new ByteBudget(SourceConfig.MAX_IN_FLIGHT_BYTES.of(config)),
-        terms);
+    CreditAllocator<Q> allocator =
+        new CreditAllocator<>(
+            SourceConfig.MAX_IN_FLIGHT_MESSAGES.of(config),
+            new ByteBudget(SourceConfig.MAX_IN_FLIGHT_BYTES.of(config)),
+            terms);
+    allocator.expect(NamedQueues.hasWildcard(config) ? Integer.MAX_VALUE : config.queues().size());
+    return allocator;
+  }
+
+  /**
+   * Sets how many queues the task may come to read. While it reads fewer, some capacity stays free
+   * for the next one, since credit cannot always be taken back from the others.
+   */
+  void expect(int queues) {
+    windows.expected = queues;
   }
 
   public ByteBudget budget() {
@@ -87,6 +99,10 @@ public final class CreditAllocator<Q> {
       ended(queue);
       windows.remove(window);
       sharing.remove(window);
+      if (windows.pinned.contains(queue)) {
+        windows.pinned = new HashSet<>(windows.pinned);
+        windows.pinned.remove(queue);
+      }
     }
   }
 
@@ -106,6 +122,26 @@ public final class CreditAllocator<Q> {
     // Leave half of the messages to the other queues, if there are any.
     int parts = Math.max(windows.count(), queues.size() < windows.count() ? 2 * queues.size() : 1);
     pinnedWindow = (int) Math.max(1, Math.min(fitting, windows.maxMessages / parts));
+  }
+
+  /**
+   * Like {@link #pin}, after queues were added or removed beside running consumers. The pinned
+   * window stays as it is.
+   *
+   * @return false if the pinned windows no longer fit, so that all consumers must start again
+   */
+  public boolean repin(Set<Q> queues, long largestMessage) {
+    Set<Q> before = windows.pinned;
+    int granted = pinnedWindow;
+    pin(queues, largestMessage);
+    if (!before.isEmpty()) {
+      if (pinnedWindow < granted) {
+        return false;
+      }
+      pinnedWindow = granted;
+    }
+    long added = queues.stream().filter(queue -> !before.contains(queue)).count();
+    return added == 0 || added * pinnedWindow <= windows.unused(0);
   }
 
   /**

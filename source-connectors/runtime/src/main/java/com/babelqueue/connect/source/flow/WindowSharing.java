@@ -220,11 +220,12 @@ abstract sealed class WindowSharing<Q> permits AdjustableWindows, FixedWindows {
 
   /**
    * Divides the total credit evenly among this many queues, after setting aside the {@link
-   * #HEADROOM} fraction if the task has further queues.
+   * #HEADROOM} fraction if the task has further queues, or may get some.
    */
   final int evenShare(int total, long queues) {
     int sharing = (int) Math.max(1, queues);
-    return Math.max(1, (total - (windows.count() > sharing ? total / HEADROOM : 0)) / sharing);
+    boolean further = Math.max(windows.count(), windows.expected) > sharing;
+    return Math.max(1, (total - (further ? total / HEADROOM : 0)) / sharing);
   }
 
   /**

@@ -27,6 +27,9 @@ final class Windows<Q> {
   /** See {@link CreditAllocator#pin}. */
   Set<Q> pinned = Set.of();
 
+  /** See {@link CreditAllocator#expect}. */
+  int expected;
+
   boolean isolated;
 
   /** The read-ahead in bytes; see {@link CreditAllocator#readAhead}. */

@@ -84,7 +84,8 @@ public final class EngineWalk {
     this(ticker, broker, null, new Deduplicator<>(store), null, settings);
   }
 
-  private EngineWalk(
+  /** With any of these; null for the others. */
+  public EngineWalk(
       TestTicker ticker,
       ScriptedBroker broker,
       QueueSearch search,

@@ -113,6 +113,59 @@ class CreditAllocatorTest {
     }
   }
 
+  /** A queue with a trickle of messages cannot give back its window. */
+  @Test
+  void keepsCapacityForAQueueThatMayBeAdded() {
+    credit.expect(Integer.MAX_VALUE);
+    start(330);
+    credit.add("added");
+
+    for (long now = 0; now < 2_000_000_000L; now += 1_000_000) {
+      for (CreditAllocator.Grant<String> grant : credit.due(0, now)) {
+        if (grant.queue().equals("added") && grant.window() > 0) {
+          credit.ended("added");
+          credit.granted("added", grant.window(), now);
+        }
+      }
+      credit.received("added", 330, false, now);
+    }
+
+    assertThat(credit.window("added")).isGreaterThanOrEqualTo(100);
+    assertThat(credit.reserved()).isLessThanOrEqualTo(2_000);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1048576, true", "1024, false"})
+  void pinsAnAddedQueueOnlyIfTheRunningWindowsStillFit(long largest, boolean fits) {
+    credit.add("orders");
+    credit.pin(Set.of("orders"), largest);
+    start(330);
+    credit.add("added");
+
+    assertThat(credit.repin(Set.of("orders", "added"), largest)).isEqualTo(fits);
+  }
+
+  @Test
+  void pinsNoAddedQueueWithoutFreeCapacity() {
+    start(330);
+    credit.add("added");
+
+    assertThat(credit.repin(Set.of("added"), 1 << 20)).isFalse();
+  }
+
+  @Test
+  void aRemovedQueueLeavesThePinnedWindowsAsTheyAre() {
+    credit.restart(List.of("orders", "removed"));
+    credit.pin(Set.of("orders", "removed"), 1_024);
+    deliver(List.of(), 330);
+
+    credit.remove("removed");
+    assertThat(credit.isPinnedTooSmall()).isFalse();
+
+    assertThat(credit.repin(Set.of("orders"), 1_024)).isTrue();
+    assertThat(credit.isPinnedTooSmall()).isFalse();
+  }
+
   @Test
   void oneLargeMessageReplacesNoConsumer() {
     start(330);

@@ -13,9 +13,15 @@ import com.babelqueue.connect.source.flow.WakeupSignal;
 import com.babelqueue.connect.source.servicebus.Inbox.Arrival;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One connection and its AMQP links to all entities (queues and subscriptions). Opens the links
@@ -39,12 +45,22 @@ final class EntityLinks implements PushReceiver.Session {
   private static final EscapingLogger LOG = EscapingLogger.of(EntityLinks.class);
 
   private final ServiceBusSourceConfig config;
+  private final ServiceBusClients clients;
+  private final CreditAllocator<CreditedLink> credit;
+  private final UnreadableQueues unreadable;
+  private final Clock clock;
   private final LongSupplier ticker;
   private final SettlementClients settlementClients;
   private final ServiceBusSettlement calls;
   private final Inbox inbox;
   private final LinkWindows windows;
-  private final List<EntitySource> sources = new ArrayList<>();
+  private final Map<EntityPath, EntitySource> sources = new LinkedHashMap<>();
+
+  /** The entities that are no longer read, until their links have closed. */
+  private final Map<EntityPath, EntitySource> retiring = new HashMap<>();
+
+  /** See {@link #noted}. */
+  private @Nullable EntityPath failed;
 
   /** The ticker's value when all entities were last checked. */
   private long advancedAt;
@@ -60,7 +76,10 @@ final class EntityLinks implements PushReceiver.Session {
       Clock clock,
       LongSupplier ticker)
       throws BrokerException {
-    ServiceBusClients clients = ServiceBusClients.of(config.settings());
+    this.clients = ServiceBusClients.of(config.settings());
+    this.credit = credit;
+    this.unreadable = unreadable;
+    this.clock = clock;
     this.config = config;
     this.ticker = ticker;
     this.settlementClients =
@@ -68,30 +87,89 @@ final class EntityLinks implements PushReceiver.Session {
     this.inbox = new Inbox(credit.budget(), config.largestMessage(), limits, ticker);
     this.calls = new ServiceBusSettlement(config, settlementClients, inbox::arrivals);
     this.windows = new LinkWindows(config, credit, inbox);
-    int prefetch = credit.isIsolated() ? 0 : ServiceBusSourceConfig.PREFETCH.of(config);
-    for (EntityPath entity : config.entities()) {
-      EntityPause pause =
-          new EntityPause(entity, config.failures(), unreadable, clients.linkTimeout(), ticker);
-      if (config.sessionsEnabled()) {
-        sources.add(
-            new SessionSource(
-                entity,
-                config,
-                clients.sessions(entity, prefetch),
-                inbox,
-                windows,
-                pause,
-                clock,
-                ticker));
-      } else {
+    config.entities().forEach(this::add);
+  }
 
-        QueueSource queue =
-            new QueueSource(
-                entity, () -> clients.receiver(entity, prefetch), inbox, windows, pause, ticker);
-        windows.add(queue);
-        sources.add(queue);
+  private void add(EntityPath entity) {
+    int prefetch = credit.isIsolated() ? 0 : ServiceBusSourceConfig.PREFETCH.of(config);
+    EntityPause pause =
+        new EntityPause(entity, config.failures(), unreadable, clients.linkTimeout(), ticker);
+    if (config.sessionsEnabled()) {
+      sources.put(
+          entity,
+          new SessionSource(
+              entity,
+              config,
+              clients.sessions(entity, prefetch),
+              inbox,
+              windows,
+              pause,
+              clock,
+              ticker));
+    } else {
+      QueueSource queue =
+          new QueueSource(
+              entity, () -> clients.receiver(entity, prefetch), inbox, windows, pause, ticker);
+      windows.add(queue);
+      sources.put(entity, queue);
+    }
+  }
+
+  /**
+   * Reads these entities from now on, and leaves the links of the others open.
+   *
+   * @return false if that takes a new connection: an entity returns while it is still retiring, or
+   *     the connection has served too many, since the SDK keeps an AMQP session for each
+   */
+  boolean switchTo(List<EntityPath> entities) {
+    Set<EntityPath> kept = Set.copyOf(entities);
+    List<EntityPath> added =
+        entities.stream().filter(entity -> !sources.containsKey(entity)).toList();
+    if (added.stream().anyMatch(retiring::containsKey)
+        || settlementClients.countWith(added) > ServiceBusSourceConfig.MAX_ENTITIES) {
+      return false;
+    }
+    settlementClients.read(entities);
+    added.forEach(this::add);
+    List.copyOf(sources.keySet()).stream()
+        .filter(entity -> !kept.contains(entity))
+        .forEach(this::drop);
+    closeRetired();
+    inbox.signalChange();
+    return true;
+  }
+
+  @Override
+  public @Nullable String dropFailedQueue() {
+    EntityPath entity = failed;
+    failed = null;
+    List<EntityPath> others =
+        sources.keySet().stream().filter(other -> !other.equals(entity)).toList();
+    return entity != null && !others.isEmpty() && switchTo(others) ? entity.toString() : null;
+  }
+
+  private void drop(EntityPath entity) {
+    retiring.put(entity, Objects.requireNonNull(sources.remove(entity)));
+    unreadable.remove(entity.toString());
+  }
+
+  private void closeRetired() {
+    for (Iterator<EntitySource> each = retiring.values().iterator(); each.hasNext(); ) {
+      EntitySource source = each.next();
+      if (source.retire()) {
+        source.close();
+        each.remove();
       }
     }
+  }
+
+  /**
+   * Notes the entity for {@link #dropFailedQueue} if it is missing or forbidden, and returns the
+   * failure.
+   */
+  private BrokerException noted(EntityPath entity, BrokerException failure) {
+    failed = failure.isOfPlace() && !failure.isRetriable() ? entity : null;
+    return failure;
   }
 
   void check() throws BrokerException, InterruptedException {
@@ -100,7 +178,11 @@ final class EntityLinks implements PushReceiver.Session {
 
   /** Checks that the connection is alive; see {@link SettlementClients#listen}. */
   void listen(boolean received) throws BrokerException, InterruptedException {
-    settlementClients.listen(received, ticker.getAsLong());
+    try {
+      settlementClients.listen(received, ticker.getAsLong());
+    } catch (BrokerException e) {
+      throw noted(settlementClients.probed(), e);
+    }
   }
 
   ServiceBusSettlement calls() {
@@ -147,10 +229,15 @@ final class EntityLinks implements PushReceiver.Session {
   private void advance(boolean changed, long now) throws BrokerException {
     if (changed || now - advancedAt >= CHECK_INTERVAL.toNanos()) {
       advancedAt = now;
+      closeRetired();
       dueSoon = false;
-      for (EntitySource source : sources) {
-        source.advance();
-        dueSoon |= source.isDueSoon();
+      for (Map.Entry<EntityPath, EntitySource> source : sources.entrySet()) {
+        try {
+          source.getValue().advance();
+        } catch (BrokerException e) {
+          throw noted(source.getKey(), e);
+        }
+        dueSoon |= source.getValue().isDueSoon();
       }
     }
   }
@@ -163,17 +250,18 @@ final class EntityLinks implements PushReceiver.Session {
     } catch (InterruptedException e) {
       throw BrokerException.interrupted("suspending", e);
     }
-    sources.forEach(EntitySource::closeWhenQuiet);
+    sources.values().forEach(EntitySource::closeWhenQuiet);
   }
 
   private void suspendSources() {
-    sources.forEach(EntitySource::suspend);
+    sources.values().forEach(EntitySource::suspend);
     advancedAt = ticker.getAsLong() - CHECK_INTERVAL.toNanos();
   }
 
   /** Takes all messages that have arrived, without granting credit. */
   List<Arrival> takeLate() {
-    sources.forEach(EntitySource::closeWhenQuiet);
+    closeRetired();
+    sources.values().forEach(EntitySource::closeWhenQuiet);
     return inbox.take(Integer.MAX_VALUE, Long.MAX_VALUE);
   }
 
@@ -195,7 +283,7 @@ final class EntityLinks implements PushReceiver.Session {
   List<LockedMessage> drain(Duration wait) throws BrokerException, InterruptedException {
     inbox.awaitQuiet(MessageStream.QUIET, wait);
     boolean hadCredit = inbox.hasCreditOut();
-    sources.forEach(EntitySource::drain);
+    sources.values().forEach(EntitySource::drain);
     // Wait for the links to close, or an abandoned message may be redelivered to a closing link and
     // stay locked.
     if (!config.sessionsEnabled() && (hadCredit || inbox.hasOverflowed())) {
@@ -228,7 +316,8 @@ final class EntityLinks implements PushReceiver.Session {
 
   private void closeClients() {
     try {
-      sources.forEach(EntitySource::close);
+      sources.values().forEach(EntitySource::close);
+      retiring.values().forEach(EntitySource::close);
       settlementClients.close();
     } catch (RuntimeException e) {
       LOG.debug("A Service Bus client did not close cleanly", e);

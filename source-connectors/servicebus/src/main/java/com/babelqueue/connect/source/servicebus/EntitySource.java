@@ -28,6 +28,14 @@ interface EntitySource {
   }
 
   /**
+   * Winds down an entity that is no longer read. Called instead of {@link #advance}, until it
+   * returns true.
+   *
+   * @return whether {@link #close} may follow without leaving a message or session locked
+   */
+  boolean retire();
+
+  /**
    * Closes every link, which frees sessions. Also called on the thread that closes the connection.
    */
   void close();

@@ -105,6 +105,12 @@ final class QueueSource implements EntitySource, CreditedLink {
   }
 
   @Override
+  public boolean retire() {
+    windows.remove(this);
+    return revokeCredit();
+  }
+
+  @Override
   public boolean revokeCredit() {
     if (stream != null && stream.isQuiet(ticker.getAsLong())) {
       close();

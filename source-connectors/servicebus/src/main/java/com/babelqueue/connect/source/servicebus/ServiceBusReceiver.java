@@ -5,6 +5,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.servicebus.DeliveryLimits;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.PushReceiver;
+import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.UnreadableQueues;
 import com.babelqueue.connect.source.flow.CreditTerms;
 import com.babelqueue.connect.source.servicebus.Inbox.Arrival;
@@ -97,6 +98,13 @@ final class ServiceBusReceiver
     opened.check();
     locks = new LockDurations(config.lockDuration(), clock);
     drained = false;
+  }
+
+  /** Does not check new entities, since the search has just probed them. */
+  @Override
+  public boolean switchQueues(SourceConfig other) throws BrokerException {
+    read(other);
+    return session().switchTo(config.entities());
   }
 
   @Override

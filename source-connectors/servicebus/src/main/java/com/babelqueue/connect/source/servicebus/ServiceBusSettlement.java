@@ -5,6 +5,7 @@ import com.azure.messaging.servicebus.ServiceBusReceiverAsyncClient;
 import com.azure.messaging.servicebus.models.DeadLetterOptions;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.servicebus.ServiceBusFailures;
+import com.babelqueue.connect.broker.servicebus.ServiceBusFailures.Undelivered;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.Receiver.Unsettled;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -60,6 +62,9 @@ final class ServiceBusSettlement {
   private static final int THROTTLED_RENEWALS = 6;
 
   private static final String SESSION_LOST = "SESSION_LOCK_LOST";
+
+  private static final Set<Undelivered> CLOSED_ENTITY =
+      Set.of(Undelivered.NO_ENTITY, Undelivered.DISABLED);
 
   private final SettlementClients settlementClients;
   private final ServiceBusFailures failures;
@@ -271,6 +276,11 @@ final class ServiceBusSettlement {
         continue;
       }
       BrokerException classified = failures.of(verb + " " + delivery, failure);
+      if (CLOSED_ENTITY.contains(ServiceBusFailures.undelivered(failure))) {
+        // The entity's link reports this too, without failing the other entities' messages.
+        unsettled.add(new Unsettled(delivery, classified.getMessage()));
+        continue;
+      }
       if (!classified.isRetriable()) {
         throw classified;
       }

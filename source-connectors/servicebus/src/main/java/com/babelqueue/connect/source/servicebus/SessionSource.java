@@ -253,7 +253,20 @@ final class SessionSource implements EntitySource {
     release(session -> !session.stream().isBusy());
   }
 
-  /** Closes all sessions, on the thread that closes the connection. */
+  /** Lets the sessions yield, and waits for an accept in progress, which cannot be cancelled. */
+  @Override
+  public boolean retire() {
+    suspend();
+    long now = ticker.getAsLong();
+    sessions.stream()
+        .filter(session -> !session.isYielding())
+        .forEach(session -> session.yieldSlot(now));
+    sessions.forEach(session -> session.advance(now));
+    release(session -> session.isOver(now));
+    return sessions.isEmpty() && (accepting == null || accepted.get() != null);
+  }
+
+  /** Closes all sessions, on the thread that closes the connection or after {@link #retire}. */
   @Override
   public void close() {
     if (accepting != null) {

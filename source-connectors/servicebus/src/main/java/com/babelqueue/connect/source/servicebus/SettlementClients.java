@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -32,9 +33,16 @@ final class SettlementClients implements AutoCloseable {
   private final ServiceBusSourceConfig config;
   private final ServiceBusFailures failures;
 
-  private final List<EntityPath> entities;
+  private final ServiceBusClients factory;
 
-  private final Map<EntityPath, ServiceBusReceiverAsyncClient> clients = new HashMap<>();
+  /**
+   * The clients of all entities that were ever read, since a dropped one may have messages to
+   * settle.
+   */
+  private final Map<EntityPath, ServiceBusReceiverAsyncClient> clients = new ConcurrentHashMap<>();
+
+  /** The entities being read. */
+  private List<EntityPath> entities = List.of();
 
   /** The pending liveness probe; null without one. */
   private @Nullable CompletableFuture<?> probe;
@@ -51,8 +59,25 @@ final class SettlementClients implements AutoCloseable {
     this.config = config;
     this.heardAt = now;
     this.failures = config.failures();
-    this.entities = entities;
-    entities.forEach(entity -> clients.put(entity, factory.receiver(entity, 0)));
+    this.factory = factory;
+    read(entities);
+  }
+
+  /** Sets the entities being read; at least one. */
+  void read(List<EntityPath> next) {
+    entities = next;
+    probe = null;
+    next.forEach(entity -> clients.computeIfAbsent(entity, path -> factory.receiver(path, 0)));
+  }
+
+  /** The number of entities with a client, once these have one too. */
+  long countWith(List<EntityPath> added) {
+    return clients.size() + added.stream().filter(entity -> !clients.containsKey(entity)).count();
+  }
+
+  /** The entity that {@link #listen} probes. */
+  EntityPath probed() {
+    return entities.get(0);
   }
 
   ServiceBusReceiverAsyncClient of(EntityPath entity) {
@@ -94,12 +119,12 @@ final class SettlementClients implements AutoCloseable {
       probe = null;
     } else if (probe == null && now - heardAt > SILENCE) {
       heardAt = now;
-      probe = peek(of(entities.get(0)));
+      probe = peek(of(probed()));
     } else if (probe != null
         && (probe.isDone() || now - heardAt > config.settings().operationTimeout().toNanos())) {
       CompletableFuture<?> asked = probe;
       probe = null;
-      failures.awaitLookup(entities.get(0), asked, Duration.ZERO);
+      failures.awaitLookup(probed(), asked, Duration.ZERO);
     }
   }
 

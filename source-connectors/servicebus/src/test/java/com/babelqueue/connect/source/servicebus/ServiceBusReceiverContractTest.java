@@ -32,4 +32,10 @@ class ServiceBusReceiverContractTest extends ReceiverContract {
     ((ServiceBusTestBroker) at).createQueue(name, EntityOptions.standard().withSessions());
     return name;
   }
+
+  /** The emulator leaves the links of a deleted queue open. */
+  @Override
+  protected boolean reportsDeletedQueues() {
+    return false;
+  }
 }

@@ -364,6 +364,12 @@ final class LinkHandler extends BaseHandler {
       tokens.handle(connection, request(address, transfer));
     } else if (managed != null) {
       manage(link, managed, request(address, transfer));
+    } else if (Namespace.isManagement(address)) {
+      replies.fail(
+          connection,
+          request(address, transfer),
+          ReplyLinks.NOT_FOUND,
+          Refusal.NOT_FOUND.at(address, address));
     } else if (quota(link).throttles()) {
       refusal = Refusal.THROTTLED.at(address);
     } else {

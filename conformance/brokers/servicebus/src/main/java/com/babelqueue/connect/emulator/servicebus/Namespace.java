@@ -84,10 +84,15 @@ final class Namespace {
     return List.copyOf(entities.values());
   }
 
+  /** Whether this is the address of a management node, whose entity may be gone. */
+  static boolean isManagement(String address) {
+    return key(address).endsWith(MANAGEMENT);
+  }
+
   /** The entity that a management node belongs to; null when it is no such address. */
   Entity managed(String address) {
     String key = key(address);
-    return key.endsWith(MANAGEMENT)
+    return isManagement(address)
         ? entities.get(key.substring(0, key.length() - MANAGEMENT.length()))
         : null;
   }

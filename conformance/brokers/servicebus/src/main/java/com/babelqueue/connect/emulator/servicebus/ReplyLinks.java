@@ -23,6 +23,7 @@ final class ReplyLinks {
   static final int ACCEPTED = 202;
   static final int NO_CONTENT = 204;
   static final int UNAUTHORIZED = 401;
+  static final int NOT_FOUND = 404;
   static final int GONE = 410;
   static final int NOT_IMPLEMENTED = 501;
   static final int BUSY = 503;
