@@ -152,8 +152,16 @@ public abstract class PullReceiver<C extends SourceConfig> extends QueueReceiver
     return deliveries;
   }
 
-  /** Closes the client, which ends the pulls in flight; never throws. */
+  /**
+   * Closes the client, which ends the pulls in flight; never throws. A receiver with a {@link
+   * #longPoll} may let them end by themselves instead, and nobody waits for them.
+   */
   protected abstract void disconnect();
+
+  /** Fails the connection as a failed pull does. Any thread. */
+  protected final void failConnection(BrokerException failure) {
+    credit.signal().fail(failure);
+  }
 
   @Override
   public final void open() throws BrokerException {

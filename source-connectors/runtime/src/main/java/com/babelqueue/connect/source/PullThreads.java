@@ -316,7 +316,7 @@ final class PullThreads {
   }
 
   /**
-   * Interrupts all threads and waits briefly for them to end.
+   * Interrupts all threads, and waits briefly for those that {@code disconnect} ends.
    *
    * @param disconnect closes the connection, which also ends blocked calls that ignore an interrupt
    */
@@ -324,6 +324,9 @@ final class PullThreads {
     threads.shutdownNow();
     idleExecutor.shutdownNow();
     disconnect.run();
+    if (longPoll != null) {
+      return;
+    }
     try {
       if (!threads.awaitTermination(SHUTDOWN_WAIT_SECONDS, TimeUnit.SECONDS)
           || !idleExecutor.awaitTermination(SHUTDOWN_WAIT_SECONDS, TimeUnit.SECONDS)) {

@@ -59,8 +59,13 @@ public final class UnreadableQueues {
    * occurs only when its queue has messages is kept, if that queue is among the given ones.
    */
   public void reconnected(Collection<String> queues) {
-    causes.keySet().retainAll(queues);
+    retain(queues);
     causes.values().removeIf(cause -> !cause.isOnlyWithMessages());
+  }
+
+  /** Forgets all queues but these. */
+  public void retain(Collection<String> queues) {
+    causes.keySet().retainAll(queues);
   }
 
   /** Clears the failure of a queue that is readable again or no longer read. */

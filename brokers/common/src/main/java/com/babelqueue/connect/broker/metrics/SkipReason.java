@@ -16,6 +16,7 @@ public enum SkipReason {
   UNCHECKED(
       "the broker refused the check for dead letters; grant the permission for that check (on SQS, GetQueueUrl"
           + " and ListDeadLetterSourceQueues), list the queue by name, or set queues.include.dead.letters=true"),
+  UNAVAILABLE("the check for dead letters failed, and is repeated at each listing"),
   EXCLUDED("excluded by queues.exclude"),
   INTERNAL(
       "taken for a delay or retry queue, or for a job worker's internal list; if it is an ordinary queue, list it by name"),

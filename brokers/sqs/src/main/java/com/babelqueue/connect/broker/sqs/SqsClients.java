@@ -6,6 +6,7 @@ import com.babelqueue.connect.broker.ParallelCalls;
 import com.babelqueue.connect.broker.sqs.internal.DirectClient;
 import com.babelqueue.connect.broker.sqs.internal.ObservedEndpoint;
 import com.babelqueue.connect.broker.sqs.internal.ResponseGate;
+import com.babelqueue.connect.broker.sqs.internal.Retries;
 import com.babelqueue.connect.broker.survey.QueueFacts;
 import com.babelqueue.connect.broker.survey.QueueFacts.State;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
@@ -26,7 +27,6 @@ import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.core.client.config.ClientOverrideConfiguration;
 import software.amazon.awssdk.core.exception.SdkException;
-import software.amazon.awssdk.core.retry.RetryMode;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.apache.ApacheHttpClient;
 import software.amazon.awssdk.regions.Region;
@@ -454,7 +454,7 @@ public final class SqsClients implements AutoCloseable {
 
   private static ClientOverrideConfiguration.Builder calls(SqsSettings settings) {
     return ClientOverrideConfiguration.builder()
-        .retryStrategy(RetryMode.STANDARD)
+        .retryStrategy(Retries.standard())
         .scheduledExecutorService(TIMER)
         .apiCallTimeout(settings.requestTimeout());
   }

@@ -322,7 +322,9 @@ public final class QueueSearch implements AutoCloseable {
     Map<String, SkipReason> reasons = new HashMap<>();
     Set<String> ordinary =
         Set.copyOf(QueuePatterns.withoutDeadLetters(listing(), config, due, reasons));
-    due.forEach(queue -> (ordinary.contains(queue) ? matches : deadLetterQueues).add(queue));
+    due.stream()
+        .filter(queue -> reasons.get(queue) != SkipReason.UNAVAILABLE)
+        .forEach(queue -> (ordinary.contains(queue) ? matches : deadLetterQueues).add(queue));
     matches.removeAll(deadLetterQueues);
     due.forEach(checked::remove);
     checked.putAll(reasons);

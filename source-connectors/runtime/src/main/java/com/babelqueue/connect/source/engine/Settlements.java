@@ -398,7 +398,7 @@ final class Settlements {
       metrics.settlementFailures.add(unsettled.size());
       warnings.warn(
           batch.kind().toString(),
-          "{} of {} messages could not be {}, so the broker will deliver them again. The first is {}: {}",
+          "{} of {} messages could not be {}, so the broker may deliver them again. The first is {}: {}",
           unsettled.size(),
           batch.messages().size(),
           batch.kind(),

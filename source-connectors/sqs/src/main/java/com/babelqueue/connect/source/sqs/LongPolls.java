@@ -27,7 +27,7 @@ final class LongPolls implements AutoCloseable {
   private final SqsAsyncClient client;
 
   LongPolls(SqsClients clients, SqsSourceConfig config) {
-    String name = "sqs-long-polls-" + config.connectorName() + "-" + config.taskId();
+    String name = config.threadName("long-polls");
     SqsSettings settings = config.settings();
     loop =
         SdkEventLoopGroup.builder()
@@ -40,7 +40,8 @@ final class LongPolls implements AutoCloseable {
             .httpClientBuilder(
                 NettyNioAsyncHttpClient.builder()
                     .eventLoopGroup(loop)
-                    .maxConcurrency(config.queues().size())
+                    // Each queue has one poll, and queues may be added.
+                    .maxConcurrency(Integer.MAX_VALUE)
                     .connectionTimeout(settings.connectTimeout())
                     .connectionAcquisitionTimeout(settings.requestTimeout())
                     .readTimeout(settings.socketTimeout())

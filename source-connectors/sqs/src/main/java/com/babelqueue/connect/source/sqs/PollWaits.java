@@ -11,12 +11,10 @@ import java.util.concurrent.TimeUnit;
 /**
  * Decides how long a receive call may wait for messages.
  *
- * <p>A stopping task cannot wait for a long poll to end, and messages that SQS gives to an
- * abandoned call stay invisible until their visibility timeout. A stopping task requeues its
- * unsettled messages, which such a call would receive. So polls are short while the task has
- * unsettled messages of the queue. Otherwise a long poll waits for at least twice the time between
- * the queue's last two arrivals, up to the longest wait, since AWS charges for each call.
- * Thread-safe.
+ * <p>A stopping task cannot wait for a long poll to end. It requeues its unsettled messages, and
+ * such a poll would receive them once more. So polls are short while the task has unsettled
+ * messages of the queue. Otherwise a long poll waits for at least twice the time between the
+ * queue's last two arrivals, up to the longest wait, since AWS charges for each call. Thread-safe.
  */
 final class PollWaits {
   /**
@@ -53,6 +51,10 @@ final class PollWaits {
         (name, last) ->
             new Arrival(
                 now, last == null || full ? Duration.ZERO : Duration.ofNanos(now - last.at())));
+  }
+
+  void forget(String queue) {
+    arrivals.remove(queue);
   }
 
   /** Whether the queue's messages arrive more than {@link #SHORT} apart. */

@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.sqs;
 import com.babelqueue.connect.broker.sqs.ResolvedQueue;
 import com.babelqueue.connect.source.Delivery;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * A message's receipt handle, and how long the message stays invisible. Times are ticker values.
@@ -41,6 +42,10 @@ final class Receipt {
 
   static Receipt of(Delivery delivery) {
     return (Receipt) delivery.handle();
+  }
+
+  static List<Receipt> of(List<Delivery> deliveries) {
+    return deliveries.stream().map(Receipt::of).toList();
   }
 
   ResolvedQueue queue() {

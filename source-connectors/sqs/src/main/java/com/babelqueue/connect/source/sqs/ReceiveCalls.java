@@ -11,17 +11,15 @@ import com.babelqueue.connect.broker.sqs.SqsSettings;
 import com.babelqueue.connect.broker.sqs.internal.ResponseGate;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
-import com.babelqueue.connect.source.UnreadableQueues;
-import com.babelqueue.connect.source.flow.ByteBudget;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.exception.AbortedException;
@@ -64,50 +62,47 @@ final class ReceiveCalls implements AutoCloseable {
 
   private final ReceiveSizes sizes;
 
-  /** The timeout factor, which grows on a network that is too slow even for the smallest calls. */
+  private final TaskQueues task;
+  private final FailingQueues failing;
   private final AdaptiveTimeout timeout;
-
   private final UnreadResponses unread;
-  private final Set<String> named;
-
-  private final UnreadableQueues unreadable;
-
   private final LongSupplier ticker;
   private final MessageReader messages;
 
   /** The last logged cause of each queue's slowdown, to avoid repeated warnings. */
   private final Map<String, Slowdown> slowed = new ConcurrentHashMap<>();
 
+  /** The calls that have begun and not ended. */
+  private final AtomicInteger open = new AtomicInteger();
+
+  /** Whether the task has left this connection; written by the engine's thread. */
+  private volatile boolean stopped;
+
   /**
    * Prepares the calls.
    *
-   * @param named the queues that the settings name without a wildcard
    * @param shortestLock the shortest visibility timeout of all queues
    */
   ReceiveCalls(
       SqsSourceConfig config,
       SqsClients clients,
-      ByteBudget shared,
-      AdaptiveTimeout timeout,
-      UnreadResponses unread,
-      UnreadableQueues unreadable,
-      Set<String> named,
-      Duration shortestLock,
-      LongSupplier ticker) {
+      TaskQueues task,
+      FailingQueues failing,
+      Duration shortestLock) {
+    this.task = task;
+    this.failing = failing;
+    this.timeout = task.timeout();
+    this.unread = task.unread();
+    this.ticker = task.ticker();
     this.config = config;
     this.clients = clients;
     this.longPolls = new LongPolls(clients, config);
     this.waits = new PollWaits(SqsSourceConfig.WAIT.of(config));
     this.budget =
-        new ResponseBudget(SqsSourceConfig.MAX_IN_FLIGHT_BYTES.of(config), shared.limit());
+        new ResponseBudget(SqsSourceConfig.MAX_IN_FLIGHT_BYTES.of(config), task.budget().limit());
     Duration inTime =
         Collections.min(List.of(config.settings().requestTimeout(), shortestLock.dividedBy(3)));
     this.sizes = new ReceiveSizes(new LinkCapacity(inTime, ticker), timeout);
-    this.timeout = timeout;
-    this.unread = unread;
-    this.unreadable = unreadable;
-    this.named = named;
-    this.ticker = ticker;
     this.messages = MessageReader.of(config);
   }
 
@@ -116,9 +111,9 @@ final class ReceiveCalls implements AutoCloseable {
   }
 
   /**
-   * Receives with a blocking call. Returns nothing for a throttled or unreadable queue. Also
-   * returns nothing for a low-traffic queue that was just emptied, so that a single long poll takes
-   * over.
+   * Receives with a blocking call. Returns nothing for a throttled, failing or unreadable queue.
+   * Also returns nothing for a low-traffic queue that was just emptied, so that a single long poll
+   * takes over.
    */
   List<Delivery> receive(ResolvedQueue queue, int max, Duration wait)
       throws BrokerException, InterruptedException {
@@ -151,6 +146,7 @@ final class ReceiveCalls implements AutoCloseable {
   CompletableFuture<List<Delivery>> longPoll(ResolvedQueue queue, int max, Duration wait) {
     Call call = new Call(queue, max, waits.extended(queue.name(), wait), false);
     if (call.count == 0) {
+      call.close();
       return nothingAfter(NO_CAPACITY_PAUSE);
     }
     return longPolls
@@ -164,18 +160,17 @@ final class ReceiveCalls implements AutoCloseable {
         .whenComplete((deliveries, failure) -> call.close())
         .exceptionallyCompose(failure -> {
           try {
-            call.failed(
-                Causes.find(failure, SdkException.class)
-                    .orElseThrow(() -> new IllegalStateException(failure)));
             return nothingAfter(
-                unreadable.contains(queue.name()) ? UNREADABLE_PAUSE : THROTTLED_PAUSE);
+                call.failed(
+                    Causes.find(failure, SdkException.class)
+                        .orElseThrow(() -> new IllegalStateException(failure))));
           } catch (BrokerException e) {
             return CompletableFuture.failedFuture(e);
           }
         });
   }
 
-  private static CompletableFuture<List<Delivery>> nothingAfter(Duration pause) {
+  static CompletableFuture<List<Delivery>> nothingAfter(Duration pause) {
     return new CompletableFuture<List<Delivery>>()
         .completeOnTimeout(List.of(), pause.toMillis(), TimeUnit.MILLISECONDS);
   }
@@ -188,6 +183,55 @@ final class ReceiveCalls implements AutoCloseable {
     budget.settled(deliveries);
   }
 
+  /**
+   * Handles the failure of a queue's receive or lookup.
+   *
+   * @return the pause before the queue's next call, apart from its backoff
+   * @throws BrokerException when a setting is at fault, and no other queue can be read
+   */
+  Duration failed(String queue, long begun, BrokerException failure) throws BrokerException {
+    if (stopped) {
+      return Duration.ZERO;
+    }
+    if (failure.isRetriable()) {
+      failing.failed(queue, FailingQueues.Call.RECEIVE, begun, failure);
+      return Duration.ZERO;
+    }
+    // Only a receive reveals denied access to the queue or its KMS key, so no earlier check could
+    // exclude the queue.
+    if (!failure.isOfPlace()) {
+      throw failure;
+    }
+    failing.answered(queue, FailingQueues.Call.RECEIVE, begun);
+    synchronized (task.unreadable()) {
+      boolean noneLeft = task.named().contains(queue) && task.allReadable(queue::equals);
+      if (!noneLeft || failure.isOnlyWithMessages()) {
+        task.unreadable().add(queue, failure);
+      }
+      if (noneLeft) {
+        throw failure;
+      }
+    }
+    return UNREADABLE_PAUSE;
+  }
+
+  /** Forgets a queue that is no longer read. */
+  void forget(String queue) {
+    waits.forget(queue);
+    sizes.forget(queue);
+    slowed.remove(queue);
+  }
+
+  /** Ignores the failures of the calls that are still open. */
+  void stop() {
+    stopped = true;
+  }
+
+  boolean areOpen() {
+    return open.get() > 0;
+  }
+
+  /** Abandons the calls that are still open. */
   @Override
   public void close() {
     budget.close();
@@ -219,7 +263,7 @@ final class ReceiveCalls implements AutoCloseable {
 
     Call(ResolvedQueue queue, int max, Duration wanted, boolean blocking) {
       this.queue = queue;
-
+      open.incrementAndGet();
       this.reservation = budget.new Reservation(queue.visibilityTimeout());
       // If an earlier response was left unread, this call must either end before that response's
       // messages become visible again, or reserve capacity in advance. Otherwise the messages could
@@ -227,9 +271,12 @@ final class ReceiveCalls implements AutoCloseable {
       Duration ordinary =
           Duration.ofNanos(unread.nanosToVisible(queue.name(), begun)).minus(SHORT_WAIT);
       this.reservedAhead = ordinary.compareTo(SHORT_WAIT) < 0 || (blocking && hasOneReceive());
-      Duration longest = reservedAhead ? SHORT_WAIT : ordinary;
+      // After a failure, a call ends soon to show that the queue works. It asks for one message,
+      // since the failure may have been a response that was too large to arrive in time.
+      boolean trial = failing.isOnTrial(queue.name());
+      Duration longest = reservedAhead || trial ? SHORT_WAIT : ordinary;
       this.wait = waits.bounded(queue.name(), wanted.compareTo(longest) < 0 ? wanted : longest);
-      int fitting = sizes.fitting(queue.name(), Math.min(max, MAX_RECEIVE));
+      int fitting = sizes.fitting(queue.name(), trial ? 1 : Math.min(max, MAX_RECEIVE));
       this.count =
           reservedAhead ? reservation.reserveAhead(fitting, queue.maxMessageBytes()) : fitting;
       // A long poll counts as transferring no messages, since it is likely to stay empty for a long
@@ -309,7 +356,8 @@ final class ReceiveCalls implements AutoCloseable {
         timeout.relax();
       }
       waits.received(queue.name(), response.size());
-      unreadable.polled(queue.name(), response.isEmpty());
+      failing.answered(queue.name(), FailingQueues.Call.RECEIVE, begun);
+      task.unreadable().polled(queue.name(), response.isEmpty());
       if (slowed.remove(queue.name()) != null) {
         LOG.info("Queue {} is read at full speed again", queue.name());
       }
@@ -344,46 +392,34 @@ final class ReceiveCalls implements AutoCloseable {
                   reading.deliveryLimit(queue.maxReceives()).keptAtLimit(true)));
     }
 
-    /**
-     * Handles a failed call. Throws unless the failure affects only this queue, and reading can
-     * continue.
-     */
-    void failed(SdkException cause) throws BrokerException {
+    /** Handles a failed call; see {@link ReceiveCalls#failed}. */
+    Duration failed(SdkException cause) throws BrokerException {
       if (reservation.wasAbandoned()) {
         warnOfUnreadResponse();
-        return;
-      }
-      if (cause instanceof ApiCallTimeoutException) {
-        timeout.timedOut(timeout.factor());
-        throw SqsFailures.timedOut(
-            "receiving from queue " + queue.name(), SqsSettings.REQUEST_TIMEOUT.key(), cause);
+        return THROTTLED_PAUSE;
       }
       String throttling = SqsFailures.throttling(cause);
       if (throttling != null) {
+        failing.answered(queue.name(), FailingQueues.Call.RECEIVE, begun);
         if (isNews(Slowdown.THROTTLED)) {
           LOG.warn(
               "SQS throttles receives from queue {} ({}), so it is read more slowly. For a FIFO queue, turn on high throughput mode",
               queue.name(),
               throttling);
         }
-        return;
+        return THROTTLED_PAUSE;
       }
-      BrokerException failure = clients.failure("receiving from queue " + queue.name(), cause);
-      // Only a receive reveals denied access to the queue or its KMS key, so no earlier check could
-      // exclude the queue.
-      if (!failure.isOfPlace()) {
-        throw failure;
+      String attempted = "receiving from queue " + queue.name();
+      boolean late = cause instanceof ApiCallTimeoutException;
+      if (late) {
+        timeout.timedOut(timeout.factor());
       }
-      synchronized (unreadable) {
-        int others = unreadable.size() - (unreadable.contains(queue.name()) ? 1 : 0);
-        boolean noneLeft = named.contains(queue.name()) && others == config.queues().size() - 1;
-        if (!noneLeft || failure.isOnlyWithMessages()) {
-          unreadable.add(queue.name(), failure);
-        }
-        if (noneLeft) {
-          throw failure;
-        }
-      }
+      return ReceiveCalls.this.failed(
+          queue.name(),
+          begun,
+          late
+              ? SqsFailures.timedOut(attempted, SqsSettings.REQUEST_TIMEOUT.key(), cause)
+              : clients.failure(attempted, cause));
     }
 
     private void warnOfUnreadResponse() {
@@ -396,13 +432,14 @@ final class ReceiveCalls implements AutoCloseable {
     }
 
     private boolean isNews(Slowdown cause) {
-      return slowed.put(queue.name(), cause) != cause;
+      return !stopped && slowed.put(queue.name(), cause) != cause;
     }
 
     @Override
     public void close() {
       transfer.end(received);
       reservation.close();
+      open.decrementAndGet();
     }
   }
 

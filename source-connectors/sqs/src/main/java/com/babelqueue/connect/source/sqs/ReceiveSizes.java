@@ -53,6 +53,10 @@ final class ReceiveSizes {
     return link.begin(known == null ? 0 : known.each() * Math.min(count, known.available()));
   }
 
+  void forget(String queue) {
+    last.remove(queue);
+  }
+
   /** Records a response with messages; {@code full} means as many as the call asked for. */
   void arrived(String queue, int messages, long bytes, boolean full) {
     last.put(

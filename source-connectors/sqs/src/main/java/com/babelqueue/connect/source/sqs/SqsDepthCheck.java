@@ -13,6 +13,9 @@ import java.util.Map;
  * role. Not thread-safe.
  */
 final class SqsDepthCheck implements DepthCheck {
+  /** Nobody waits for the counts, so they take few connections. */
+  private static final int CALLS = 4;
+
   private final List<SqsQueue> queues;
   private final SqsClients clients;
 
@@ -24,9 +27,9 @@ final class SqsDepthCheck implements DepthCheck {
   @Override
   public Map<String, Long> run() throws BrokerException {
     Map<String, Long> depths = new HashMap<>();
-    for (SqsQueue queue : queues) {
-      clients.depth(queue).ifPresent(depth -> depths.put(queue.name(), depth));
-    }
+    EachQueue.ask(queues, CALLS, clients::depth)
+        .answers()
+        .forEach((queue, known) -> known.ifPresent(depth -> depths.put(queue.name(), depth)));
     return depths;
   }
 

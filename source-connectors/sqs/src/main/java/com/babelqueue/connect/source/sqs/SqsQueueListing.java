@@ -1,7 +1,6 @@
 package com.babelqueue.connect.source.sqs;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ParallelCalls;
 import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.broker.sqs.SqsFailures;
@@ -65,20 +64,15 @@ final class SqsQueueListing implements QueueListing {
       throws BrokerException {
     Map<String, SkipReason> reasons = new ConcurrentHashMap<>();
     try (SqsClients clients = ((SqsSourceConfig) config).open()) {
-      List<List<String>> ordinary =
-          ParallelCalls.ask(
-              found,
-              "sqs-queue-search",
-              queue -> isOrdinary(clients, queue, reasons) ? List.of(queue) : List.<String>of());
+      EachQueue<String, Boolean> ordinary =
+          EachQueue.ask(found, EachQueue.QUICKLY, queue -> isOrdinary(clients, queue, reasons));
+      ordinary.unanswered().forEach(queue -> reasons.put(queue, SkipReason.UNAVAILABLE));
       reasons.forEach(skipped);
-      return ordinary.stream().flatMap(List::stream).toList();
+      return found.stream().filter(queue -> ordinary.answers().getOrDefault(queue, false)).toList();
     }
   }
 
-  /**
-   * Whether a queue is not a dead-letter queue. Returns false for a missing or forbidden queue;
-   * other failures, such as an outage, fail the search.
-   */
+  /** Whether a queue is not a dead-letter queue. Returns false for a missing or forbidden queue. */
   private static boolean isOrdinary(
       SqsClients clients, String queue, Map<String, SkipReason> reasons) throws BrokerException {
     try {

@@ -1,19 +1,18 @@
 package com.babelqueue.connect.source.sqs;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ParallelCalls;
 import com.babelqueue.connect.broker.retry.AdaptiveTimeout;
 import com.babelqueue.connect.broker.sqs.ResolvedQueue;
 import com.babelqueue.connect.broker.sqs.SqsBinding;
-import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.broker.sqs.SqsSettings;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.PullReceiver;
 import com.babelqueue.connect.source.UnreadableQueues;
+import com.babelqueue.connect.source.sqs.SqsSettlement.Failed;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +20,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Receives from SQS by long polling and settles by receipt handle (SQS-4, SQS-6).
@@ -58,77 +59,72 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
 
   private static final EscapingLogger LOG = EscapingLogger.of(SqsReceiver.class);
 
-  /** The current connection. Written by the engine's thread before the pull threads start. */
-  private volatile Session session;
+  /** The current or last connection. Written by the engine's thread before pull threads start. */
+  private volatile SqsConnection connection;
 
-  private final AdaptiveTimeout timeout = new AdaptiveTimeout(SqsSettings.MAX_TIMEOUT_MULTIPLE);
-  private final UnreadResponses unread = new UnreadResponses(budget());
-  private final UnreadableQueues unreadable = new UnreadableQueues();
+  private final TaskQueues queues;
+  private final UnwantedMessages unwanted;
   private final LongSupplier ticker;
 
-  /** The queues that the settings name without a wildcard. */
-  private final Set<String> named;
+  /** What the last connection could not delete; null while open. Owned by the engine's thread. */
+  private @Nullable List<Receipt> undeleted = List.of();
 
   private final AtomicBoolean duplicatesExplained = new AtomicBoolean();
   private final AtomicBoolean rejectionExplained = new AtomicBoolean();
 
   SqsReceiver(SqsSourceConfig config, LongSupplier ticker) {
-    super(config, "sqs-pull-" + config.connectorName() + "-" + config.taskId());
+    super(config, config.threadName("pull"));
     this.ticker = ticker;
-    this.named = Set.copyOf(config.queueNames());
+    this.unwanted = new UnwantedMessages(config);
+    this.queues =
+        new TaskQueues(
+            Set.copyOf(config.queueNames()),
+            () -> this.config.queueNames(),
+            new UnreadableQueues(),
+            new UnreadableQueues(),
+            new UnreadResponses(budget()),
+            budget(),
+            new AdaptiveTimeout(SqsSettings.MAX_TIMEOUT_MULTIPLE),
+            this::failConnection,
+            ticker);
   }
 
   @Override
-  public void pauseQueues(Set<String> queues) {
-    super.pauseQueues(queues);
-    if (session != null) {
-      session.receives().extendBudget(!queues.isEmpty());
+  public void pauseQueues(Set<String> paused) {
+    super.pauseQueues(paused);
+    if (connection != null) {
+      connection.receives().extendBudget(!paused.isEmpty());
     }
   }
 
   @Override
   protected void connect() throws BrokerException {
-    SqsClients clients = config.open();
-    try {
-      List<ResolvedQueue> found =
-          ParallelCalls.ask(config.references(), "sqs-look-up", clients::resolve);
-      Map<String, ResolvedQueue> queues = new HashMap<>();
-      for (int i = 0; i < found.size(); i++) {
-        queues.put(config.queues().get(i), config.withTimeout(found.get(i)));
-      }
+    connection = SqsConnection.open(config, queues);
+    queues.unreadable().reconnected(config.queueNames());
+    queues.failing().retain(config.queueNames());
+    connection.deletes().resume(Objects.requireNonNullElse(undeleted, List.of()));
+    undeleted = null;
+    explainStandardQueues(connection.queues().all());
+  }
 
-      explainStandardQueues(found);
-      unreadable.reconnected(found.stream().map(ResolvedQueue::name).toList());
-      Duration shortestLock =
-          Collections.min(queues.values().stream().map(ResolvedQueue::visibilityTimeout).toList());
-      session =
-          new Session(
-              clients,
-              queues,
-              shortestLock,
-              new ReceiveCalls(
-                  config,
-                  clients,
-                  budget(),
-                  timeout,
-                  unread,
-                  unreadable,
-                  named,
-                  shortestLock,
-                  ticker),
-              new SqsSettlement(clients, config, named));
-    } catch (BrokerException | RuntimeException e) {
-      clients.close();
-      throw e;
-    }
+  @Override
+  protected boolean prepareFor(SqsSourceConfig other) {
+    return connection.reaches(other);
+  }
+
+  @Override
+  protected void forget(String reference) {
+    String name = QueueLookups.parse(reference).name();
+    connection.forget(reference, name);
+    queues.unreadable().remove(name);
   }
 
   /**
    * Logs once that exactly-once cannot deduplicate a deleted message that a standard queue
    * redelivers, since the stored offsets no longer list that message.
    */
-  private void explainStandardQueues(List<ResolvedQueue> queues) {
-    for (ResolvedQueue queue : queues) {
+  private void explainStandardQueues(Collection<ResolvedQueue> found) {
+    for (ResolvedQueue queue : found) {
       if (config.isExactlyOnce() && !queue.fifo() && !duplicatesExplained.getAndSet(true)) {
         LOG.info(
             "Queue {} is a standard queue, which on rare occasions delivers a deleted message again; that message is then in Kafka twice in spite of exactly-once. Use a FIFO queue to rule this out",
@@ -140,20 +136,17 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
   @Override
   protected List<Delivery> pull(String reference, int max, Duration wait)
       throws BrokerException, InterruptedException {
-    Session current = session;
-    return current.receives().receive(current.queue(reference), max, wait);
+    return connection.receive(reference, max, wait);
   }
 
   @Override
   protected LongPoll longPoll() {
-    Session current = session;
-    return (reference, max, wait) ->
-        current.receives().longPoll(current.queue(reference), max, wait);
+    return connection::longPoll;
   }
 
   @Override
   protected int pullThreads() {
-    return Math.min(PULL_THREADS, config.queues().size());
+    return PULL_THREADS;
   }
 
   @Override
@@ -171,18 +164,26 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
   }
 
   @Override
+  protected void discarded(List<Delivery> deliveries) {
+    unwanted.add(deliveries);
+  }
+
+  @Override
   protected void disconnect() {
-    Session current = session;
-    if (current != null) {
-      current.receives().close();
-      current.calls().close();
-      current.clients().close();
+    if (undeleted == null) {
+      undeleted = connection.close(unwanted);
     }
   }
 
   @Override
   public Map<String, String> unreadable() {
-    return unreadable.causes();
+    Map<String, String> causes = queues.failing().causes();
+    causes.putAll(queues.unreadable().causes());
+    if (!causes.isEmpty()) {
+      // A dropped queue is forgotten only when its last pull has ended.
+      causes.keySet().retainAll(Set.copyOf(config.queueNames()));
+    }
+    return causes;
   }
 
   @Override
@@ -213,13 +214,13 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
 
   @Override
   public List<Unsettled> accept(List<Delivery> deliveries) throws BrokerException {
-    session.receives().settled(deliveries);
-    return session.calls().delete(deliveries);
+    connection.receives().settled(deliveries);
+    return unsettled(deliveries, connection.deletes().delete(Receipt.of(deliveries)));
   }
 
   @Override
   public List<Unsettled> reject(List<Delivery> deliveries, String reason) {
-    session.receives().settled(deliveries);
+    connection.receives().settled(deliveries);
     if (rejectionExplained.compareAndSet(false, true)) {
       ResolvedQueue queue = Receipt.of(deliveries.get(0)).queue();
       LOG.warn(
@@ -234,14 +235,30 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
 
   @Override
   public List<Unsettled> release(List<Delivery> deliveries) throws BrokerException {
-    session.receives().settled(deliveries);
+    connection.receives().settled(deliveries);
     // A task that was frozen must not release messages that its successor has received meanwhile.
     long now = ticker.getAsLong();
-    return session
-        .calls()
-        .changeVisibility(
-            deliveries.stream().filter(delivery -> !Receipt.of(delivery).hasExpired(now)).toList(),
-            receipt -> 0);
+    return changeVisibility(
+        deliveries.stream().filter(delivery -> !Receipt.of(delivery).hasExpired(now)).toList(),
+        receipt -> 0);
+  }
+
+  private List<Unsettled> changeVisibility(
+      List<Delivery> deliveries, ToLongFunction<Receipt> seconds) throws BrokerException {
+    return unsettled(
+        deliveries, connection.settlement().changeVisibility(Receipt.of(deliveries), seconds));
+  }
+
+  private static List<Unsettled> unsettled(List<Delivery> deliveries, List<Failed> failed) {
+    if (failed.isEmpty()) {
+      return List.of();
+    }
+    Map<Receipt, Delivery> byReceipt = new HashMap<>();
+    deliveries.forEach(delivery -> byReceipt.put(Receipt.of(delivery), delivery));
+    return failed.stream()
+        .map(one ->
+            new Unsettled(Objects.requireNonNull(byReceipt.get(one.receipt())), one.reason()))
+        .toList();
   }
 
   /**
@@ -250,7 +267,7 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
    */
   @Override
   public Duration lockDuration() {
-    return session.shortestLock();
+    return connection.queues().shortestLock();
   }
 
   @Override
@@ -266,28 +283,12 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
         lost.add(new Unsettled(delivery, "SQS hides a message for 12 hours at most"));
       }
     }
-    lost.addAll(session.calls().changeVisibility(renewable, receipt -> receipt.renewalSeconds(by)));
+    lost.addAll(changeVisibility(renewable, receipt -> receipt.renewalSeconds(by)));
     Set<Delivery> refused = lost.stream().map(Unsettled::delivery).collect(Collectors.toSet());
     long answered = ticker.getAsLong();
     renewable.stream()
         .filter(delivery -> !refused.contains(delivery))
         .forEach(delivery -> Receipt.of(delivery).renewed(begun, answered));
     return lost;
-  }
-
-  /**
-   * The state of one connection.
-   *
-   * @param queues the queues by their names in the settings
-   */
-  private record Session(
-      SqsClients clients,
-      Map<String, ResolvedQueue> queues,
-      Duration shortestLock,
-      ReceiveCalls receives,
-      SqsSettlement calls) {
-    ResolvedQueue queue(String reference) {
-      return Objects.requireNonNull(queues.get(reference));
-    }
   }
 }

@@ -6,17 +6,18 @@ import com.babelqueue.connect.broker.sqs.ResolvedQueue;
 import com.babelqueue.connect.broker.sqs.SqsBinding;
 import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.broker.sqs.SqsFailures;
-import com.babelqueue.connect.source.Delivery;
-import com.babelqueue.connect.source.Receiver.Unsettled;
+import com.babelqueue.connect.source.sqs.FailingQueues.Call;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
@@ -53,7 +54,8 @@ final class SqsSettlement implements AutoCloseable {
   private final SqsClients clients;
   private final ExecutorService pool;
   private final int threads;
-  private final Set<String> named;
+  private final TaskQueues task;
+  private final FailingQueues failing;
   private final Duration timeout;
 
   /**
@@ -61,44 +63,41 @@ final class SqsSettlement implements AutoCloseable {
    */
   private final Duration callLimit;
 
-  /**
-   * Creates the pool.
-   *
-   * @param named the queues that the settings name without a wildcard
-   */
-  SqsSettlement(SqsClients clients, SqsSourceConfig config, Set<String> named) {
-    this.named = named;
+  /** Leaves half of the threads to other queues while one queue's deletes time out. */
+  private final Semaphore lateAttempts;
+
+  SqsSettlement(
+      SqsSourceConfig config, SqsClients clients, TaskQueues task, FailingQueues failing) {
+    this.task = task;
+    this.failing = failing;
     this.clients = clients;
     this.threads = config.settleThreads();
     this.timeout = config.settings().requestTimeout();
     // Allow one timeout for throttled retries, plus the timeouts of a delete's two attempts.
     this.callLimit = timeout.multipliedBy(2 + LATE_TIMEOUTS).plusSeconds(1);
-    this.pool =
-        CallPool.of(threads, "sqs-settle-" + config.connectorName() + "-" + config.taskId());
+    this.lateAttempts = new Semaphore(Math.max(1, threads / 2));
+    this.pool = CallPool.of(threads, config.threadName("settle"));
   }
 
   /**
    * Deletes messages.
    *
-   * @return the messages that SQS did not delete, with the error code
-   * @throws BrokerException when no call succeeded, or a setting is at fault
+   * @return the messages that SQS did not delete
+   * @throws BrokerException when a setting is at fault
    */
-  List<Unsettled> delete(List<Delivery> deliveries) throws BrokerException {
-    return send(deliveries, "deleting from queue ", this::deleteBatch);
+  List<Failed> delete(List<Receipt> receipts) throws BrokerException {
+    return send(receipts, this::deleteOnce);
   }
 
   /**
    * Makes messages visible after a number of seconds.
    *
-   * @return the messages that SQS did not change, with the error code
-   * @throws BrokerException when no call succeeded, or a setting is at fault
+   * @return the messages that SQS did not change
+   * @throws BrokerException when a setting is at fault
    */
-  List<Unsettled> changeVisibility(List<Delivery> deliveries, ToLongFunction<Receipt> seconds)
+  List<Failed> changeVisibility(List<Receipt> receipts, ToLongFunction<Receipt> seconds)
       throws BrokerException {
-    return send(
-        deliveries,
-        "changing visibility in queue ",
-        (queue, batch) -> changeBatch(queue, batch, seconds));
+    return send(receipts, (queue, batch) -> changeOnce(queue, batch, seconds));
   }
 
   /** Abandons the calls in flight. */
@@ -107,63 +106,113 @@ final class SqsSettlement implements AutoCloseable {
     pool.shutdownNow();
   }
 
-  private List<BatchResultErrorEntry> deleteBatch(ResolvedQueue queue, List<Delivery> batch) {
+  private List<Failed> deleteOnce(ResolvedQueue queue, List<Receipt> batch) throws BrokerException {
     List<DeleteMessageBatchRequestEntry> entries =
         IntStream.range(0, batch.size())
             .mapToObj(i ->
                 DeleteMessageBatchRequestEntry.builder()
                     .id(Integer.toString(i))
-                    .receiptHandle(Receipt.of(batch.get(i)).handle())
+                    .receiptHandle(batch.get(i).handle())
                     .build())
             .toList();
+    long begun = task.ticker().getAsLong();
     try {
-      return clients.direct().delete(queue.url(), entries, timeout).failed();
-    } catch (ApiCallTimeoutException e) {
-      // Retry: deleting twice does no harm, whereas a reconnect would abandon every receive in
-      // flight.
-      return clients
-          .direct()
-          .delete(queue.url(), entries, timeout.multipliedBy(LATE_TIMEOUTS))
-          .failed();
+      List<Failed> failed = refused(batch, deleteEvenIfLate(queue, entries));
+      failing.answered(queue.name(), Call.DELETE, begun);
+      return failed;
+    } catch (SdkException e) {
+      BrokerException failure = clients.failure("deleting from queue " + queue.name(), e);
+      if (isUnanswered(e, failure)) {
+        failing.failed(queue.name(), Call.DELETE, begun, failure);
+      } else {
+        failing.answered(queue.name(), Call.DELETE, begun);
+      }
+      return allFailed(batch, e, failure, SqsFailures.isMissingQueue(e));
     }
   }
 
-  private List<BatchResultErrorEntry> changeBatch(
-      ResolvedQueue queue, List<Delivery> batch, ToLongFunction<Receipt> seconds) {
+  private List<BatchResultErrorEntry> deleteEvenIfLate(
+      ResolvedQueue queue, List<DeleteMessageBatchRequestEntry> entries) {
+    try {
+      return clients.direct().delete(queue.url(), entries, timeout).failed();
+    } catch (ApiCallTimeoutException e) {
+      if (!lateAttempts.tryAcquire()) {
+        throw e;
+      }
+      try {
+        // Deleting twice does no harm.
+        return clients
+            .direct()
+            .delete(queue.url(), entries, timeout.multipliedBy(LATE_TIMEOUTS))
+            .failed();
+      } finally {
+        lateAttempts.release();
+      }
+    }
+  }
+
+  private List<Failed> changeOnce(
+      ResolvedQueue queue, List<Receipt> batch, ToLongFunction<Receipt> seconds)
+      throws BrokerException {
     List<ChangeMessageVisibilityBatchRequestEntry> entries =
         IntStream.range(0, batch.size())
             .mapToObj(i ->
                 ChangeMessageVisibilityBatchRequestEntry.builder()
                     .id(Integer.toString(i))
-                    .receiptHandle(Receipt.of(batch.get(i)).handle())
-                    .visibilityTimeout((int) seconds.applyAsLong(Receipt.of(batch.get(i))))
+                    .receiptHandle(batch.get(i).handle())
+                    .visibilityTimeout((int) seconds.applyAsLong(batch.get(i)))
                     .build())
             .toList();
     try {
-      return clients.direct().changeVisibility(queue.url(), entries, timeout).failed();
+      return refused(
+          batch, clients.direct().changeVisibility(queue.url(), entries, timeout).failed());
     } catch (SdkException e) {
-      if (named.equals(Set.of(queue.name())) || !SqsFailures.isDenied(e)) {
-        throw e;
+      BrokerException failure = clients.failure("changing visibility in queue " + queue.name(), e);
+      if (isUnanswered(e, failure)) {
+        failing.suspectOutage(failure);
       }
-      // Fail only these entries, so that other queues continue; SQS redelivers the messages after
-      // their timeout.
-      return entries.stream()
-          .map(entry -> BatchResultErrorEntry.builder().id(entry.id()).code("AccessDenied").build())
-          .toList();
+      return allFailed(batch, e, failure, SqsFailures.isMissingQueue(e) || SqsFailures.isDenied(e));
     }
   }
 
-  private List<Unsettled> send(List<Delivery> deliveries, String verb, BatchCall call)
+  private static List<Failed> refused(List<Receipt> batch, List<BatchResultErrorEntry> entries) {
+    return entries.stream()
+        .map(entry -> new Failed(batch.get(Integer.parseInt(entry.id())), entry.code(), false))
+        .toList();
+  }
+
+  private static boolean isUnanswered(SdkException cause, BrokerException failure) {
+    return failure.isRetriable() && SqsFailures.throttling(cause) == null;
+  }
+
+  /**
+   * Returns the results of a failed call, or throws if a setting is at fault.
+   *
+   * @param ofQueue whether the refusal leaves the task's other queues readable
+   */
+  private List<Failed> allFailed(
+      List<Receipt> batch, SdkException cause, BrokerException failure, boolean ofQueue)
       throws BrokerException {
-    List<List<Delivery>> batches = batches(deliveries);
-    List<Callable<List<Unsettled>>> calls = new ArrayList<>();
-    for (List<Delivery> batch : batches) {
-      calls.add(() -> sendOne(batch, verb, call));
+    if (!failure.isRetriable() && (!ofQueue || task.isOnly(batch.get(0).queue().name()))) {
+      throw failure;
     }
-    if (calls.size() == 1) {
-      return sendOne(batches.get(0), verb, call);
+    String reason = Objects.requireNonNullElse(SqsFailures.throttling(cause), failure.getMessage());
+    boolean unanswered = isUnanswered(cause, failure);
+    return batch.stream().map(receipt -> new Failed(receipt, reason, unanswered)).toList();
+  }
+
+  private List<Failed> send(List<Receipt> receipts, BatchCall call) throws BrokerException {
+    List<List<Receipt>> batches = batches(receipts);
+    if (batches.size() == 1) {
+      return sendOne(batches.get(0), call);
     }
-    return gather(batches, invoke(calls));
+    List<Callable<List<Failed>>> calls = new ArrayList<>();
+    batches.forEach(batch -> calls.add(() -> sendOne(batch, call)));
+    List<Failed> failed = new ArrayList<>();
+    for (Future<List<Failed>> result : invoke(calls)) {
+      failed.addAll(CallPool.answer(result, "settlement"));
+    }
+    return failed;
   }
 
   /**
@@ -171,24 +220,23 @@ final class SqsSettlement implements AutoCloseable {
    * that failed inside SQS get {@link #INTERNAL_ATTEMPTS}. An undeleted message blocks its group
    * and is then redelivered.
    */
-  private List<Unsettled> sendOne(List<Delivery> batch, String verb, BatchCall call)
-      throws BrokerException {
+  private List<Failed> sendOne(List<Receipt> batch, BatchCall call) throws BrokerException {
     long end = System.nanoTime() + timeout.toNanos();
-    List<Unsettled> unsettled = new ArrayList<>();
-    List<Delivery> next = batch;
+    List<Failed> failed = new ArrayList<>();
+    List<Receipt> next = batch;
     for (int attempts = 1; ; attempts++) {
-      List<Delivery> again = new ArrayList<>();
-      for (Unsettled entry : attempt(next, verb, call)) {
+      List<Receipt> again = new ArrayList<>();
+      for (Failed entry : call.send(batch.get(0).queue(), next)) {
         if ((SqsFailures.isThrottling(entry.reason())
                 || (attempts < INTERNAL_ATTEMPTS && INTERNAL.contains(entry.reason())))
             && System.nanoTime() - end < 0) {
-          again.add(entry.delivery());
+          again.add(entry.receipt());
         } else {
-          unsettled.add(entry);
+          failed.add(entry);
         }
       }
       if (again.isEmpty()) {
-        return unsettled;
+        return failed;
       }
       next = again;
       try {
@@ -199,23 +247,7 @@ final class SqsSettlement implements AutoCloseable {
     }
   }
 
-  private List<Unsettled> attempt(List<Delivery> batch, String verb, BatchCall call)
-      throws BrokerException {
-    ResolvedQueue queue = Receipt.of(batch.get(0)).queue();
-    try {
-      return call.send(queue, batch).stream()
-          .map(entry -> new Unsettled(batch.get(Integer.parseInt(entry.id())), entry.code()))
-          .toList();
-    } catch (SdkException e) {
-      String throttling = SqsFailures.throttling(e);
-      if (throttling != null) {
-        return batch.stream().map(delivery -> new Unsettled(delivery, throttling)).toList();
-      }
-      throw clients.failure(verb + queue.name(), e);
-    }
-  }
-
-  private List<Future<List<Unsettled>>> invoke(List<Callable<List<Unsettled>>> calls)
+  private List<Future<List<Failed>>> invoke(List<Callable<List<Failed>>> calls)
       throws BrokerException {
     int rounds = (calls.size() + threads - 1) / threads;
     try {
@@ -227,45 +259,16 @@ final class SqsSettlement implements AutoCloseable {
   }
 
   /**
-   * Collects all results. If some calls succeeded, a failed call's messages count as unsettled:
-   * reporting the whole list as failed would duplicate settled messages.
-   */
-  private static List<Unsettled> gather(
-      List<List<Delivery>> batches, List<Future<List<Unsettled>>> results) throws BrokerException {
-    List<Unsettled> unsettled = new ArrayList<>();
-    BrokerException outage = null;
-    int failures = 0;
-    for (int i = 0; i < batches.size(); i++) {
-      try {
-        unsettled.addAll(CallPool.answer(results.get(i), "settlement"));
-      } catch (BrokerException e) {
-        if (!e.isRetriable()) {
-          throw e;
-        }
-        outage = e;
-        failures++;
-        batches.get(i).forEach(delivery -> unsettled.add(new Unsettled(delivery, e.getMessage())));
-      }
-    }
-    if (failures == batches.size() && outage != null) {
-      throw outage;
-    }
-    return unsettled;
-  }
-
-  /**
-   * Splits deliveries by queue into batches of at most {@link SqsBinding#MAX_BATCH}, keeping their
+   * Splits receipts by queue into batches of at most {@link SqsBinding#MAX_BATCH}, keeping their
    * order.
    */
-  private static List<List<Delivery>> batches(List<Delivery> deliveries) {
-    Map<ResolvedQueue, List<Delivery>> byQueue = new LinkedHashMap<>();
-    for (Delivery delivery : deliveries) {
-      byQueue
-          .computeIfAbsent(Receipt.of(delivery).queue(), queue -> new ArrayList<>())
-          .add(delivery);
+  private static List<List<Receipt>> batches(List<Receipt> receipts) {
+    Map<ResolvedQueue, List<Receipt>> byQueue = new LinkedHashMap<>();
+    for (Receipt receipt : receipts) {
+      byQueue.computeIfAbsent(receipt.queue(), queue -> new ArrayList<>()).add(receipt);
     }
-    List<List<Delivery>> batches = new ArrayList<>();
-    for (List<Delivery> ofQueue : byQueue.values()) {
+    List<List<Receipt>> batches = new ArrayList<>();
+    for (List<Receipt> ofQueue : byQueue.values()) {
       for (int from = 0; from < ofQueue.size(); from += SqsBinding.MAX_BATCH) {
         batches.add(ofQueue.subList(from, Math.min(from + SqsBinding.MAX_BATCH, ofQueue.size())));
       }
@@ -273,9 +276,17 @@ final class SqsSettlement implements AutoCloseable {
     return batches;
   }
 
+  /**
+   * A message that a call did not settle.
+   *
+   * @param reason SQS's error code, or why the call failed
+   * @param unanswered whether the call ended with a 5xx status, a timeout or a lost connection
+   */
+  record Failed(Receipt receipt, String reason, boolean unanswered) {}
+
   /** One batch call; returns the entries that failed. */
   @FunctionalInterface
   private interface BatchCall {
-    List<BatchResultErrorEntry> send(ResolvedQueue queue, List<Delivery> batch);
+    List<Failed> send(ResolvedQueue queue, List<Receipt> batch) throws BrokerException;
   }
 }

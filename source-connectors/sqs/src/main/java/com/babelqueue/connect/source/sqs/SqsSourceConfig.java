@@ -38,7 +38,7 @@ public final class SqsSourceConfig extends SourceConfig {
               "Long polling",
               "The longest wait of a long poll, in seconds."
                   + " Shorter waits cost more, since AWS charges for empty polls."
-                  + " After a task stops, its open poll can still receive a message, which then stays invisible for the visibility timeout."
+                  + " After a worker stops, its open poll can still receive a message, which then stays invisible for the visibility timeout."
                   + " A value of 1 avoids that delay.");
 
   /** The visibility timeout, up to SQS's 12-hour limit. */
@@ -124,6 +124,11 @@ public final class SqsSourceConfig extends SourceConfig {
 
   SqsClients open() throws BrokerException {
     return SqsClients.open(settings(), QUEUES.key(), references());
+  }
+
+  /** The name, or its prefix, of the task's threads that do this job. */
+  String threadName(String job) {
+    return "sqs-" + job + "-" + connectorName() + "-" + taskId();
   }
 
   SqsSettings settings() {

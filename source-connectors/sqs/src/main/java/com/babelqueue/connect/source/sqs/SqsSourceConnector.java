@@ -2,7 +2,6 @@ package com.babelqueue.connect.source.sqs;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.ConfigErrors;
-import com.babelqueue.connect.broker.ParallelCalls;
 import com.babelqueue.connect.broker.rules.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.SourceSettingRules;
@@ -67,10 +66,11 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
   protected void tryConnection(SourceConfig parsed) throws BrokerException {
     SqsSourceConfig config = (SqsSourceConfig) parsed;
     try (SqsClients clients = config.open()) {
-      ParallelCalls.ask(
-          config.references(),
-          "sqs-look-up",
-          queue -> check(config, clients, clients.resolve(queue)));
+      EachQueue.ask(
+              config.references(),
+              EachQueue.QUICKLY,
+              queue -> check(config, clients, clients.resolve(queue)))
+          .requireAll();
     }
   }
 

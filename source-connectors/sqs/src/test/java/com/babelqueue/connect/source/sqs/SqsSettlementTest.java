@@ -2,7 +2,6 @@ package com.babelqueue.connect.source.sqs;
 
 import static com.babelqueue.connect.source.sqs.OpenReceiver.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.contract.SystemTest;
@@ -164,10 +163,7 @@ class SqsSettlementTest {
     broker.deleteQueue("partly-gone");
     received.addAll(ofGone);
 
-    BrokerException failure =
-        catchThrowableOfType(BrokerException.class, () -> receiver.get().accept(received));
-
-    assertThat(failure.setting()).isEqualTo(SqsSourceConfig.QUEUES.key());
+    assertThat(receiver.get().accept(received)).extracting(Unsettled::delivery).isEqualTo(ofGone);
     assertThat(broker.unsettled("partly")).as("the calls for the other queue went out").isZero();
   }
 

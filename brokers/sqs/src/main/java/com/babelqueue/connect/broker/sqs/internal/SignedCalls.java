@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
-import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.exception.SdkClientException;
@@ -62,7 +61,7 @@ final class SignedCalls {
   private final AwsCredentialsProvider credentials;
   private final Clock clock;
   private final AwsV4HttpSigner signer = AwsV4HttpSigner.create();
-  private final RetryStrategy retries = AwsRetryStrategy.standardRetryStrategy();
+  private final RetryStrategy retries = Retries.standard();
 
   /** The latest signed receive request, kept for reuse. Written by any thread that receives. */
   private volatile @Nullable Signed lastReceive;

@@ -81,6 +81,9 @@ public final class SqsGateway {
   private final Map<String, Long> failedCalls = new ConcurrentHashMap<>();
   private final Set<InetSocketAddress> clients = ConcurrentHashMap.newKeySet();
 
+  /** The connections that end at their next call; written by the test's thread. */
+  private volatile Set<InetSocketAddress> timedOut = Set.of();
+
   /** By what is in a body; written by the test's thread. */
   private volatile Map<String, Duration> lateness = Map.of();
 
@@ -97,7 +100,7 @@ public final class SqsGateway {
     // Else each answer waits 40 ms for the acknowledgement of its headers.
     System.setProperty("sun.net.httpserver.nodelay", "true");
     try {
-      server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+      server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1_000);
     } catch (IOException e) {
       throw new UncheckedIOException("no loopback port", e);
     }
@@ -155,6 +158,11 @@ public final class SqsGateway {
   /** How many calls about a queue have met a {@link Fault}. */
   public long failedCalls(String queue) {
     return failedCalls.getOrDefault(queue, 0L);
+  }
+
+  /** Ends each present connection at its next call, as after an idle timeout that nobody saw. */
+  public void closeIdleConnections() {
+    timedOut = Set.copyOf(clients);
   }
 
   /** How many connections have carried a call. */
@@ -242,6 +250,9 @@ public final class SqsGateway {
               ? error("InvalidClientTokenId")
               : outage;
       clients.add(exchange.getRemoteAddress());
+      if (timedOut.contains(exchange.getRemoteAddress())) {
+        throw new IOException("the connection was idle for too long");
+      }
       always = always == null ? strike(target, request) : always;
       Answer answer = always == null ? answer(target, request) : always;
       exchange.getResponseHeaders().add("Content-Type", "application/x-amz-json-1.0");

@@ -1,0 +1,64 @@
+package com.babelqueue.connect.source.sqs;
+
+import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.sqs.ResolvedQueue;
+import com.babelqueue.connect.broker.sqs.SqsClients;
+import com.babelqueue.connect.broker.sqs.SqsQueue;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The queues that one connection has looked up, by their names in the settings. A queue that is
+ * added later, or whose lookup failed, is looked up before its first receive. Thread-safe.
+ */
+final class QueueLookups {
+  private final SqsSourceConfig config;
+  private final SqsClients clients;
+  private final Map<String, ResolvedQueue> found = new ConcurrentHashMap<>();
+  private final AtomicLong shortestLockSeconds = new AtomicLong(Long.MAX_VALUE);
+
+  /**
+   * Looks up the configured queues.
+   *
+   * @throws BrokerException on an outage, or when a queue is missing or forbidden
+   */
+  QueueLookups(SqsSourceConfig config, SqsClients clients) throws BrokerException {
+    this.config = config;
+    this.clients = clients;
+    EachQueue.ask(config.queues(), EachQueue.QUICKLY, this::lookUp);
+  }
+
+  static SqsQueue parse(String reference) {
+    return SqsQueue.parse(SqsSourceConfig.QUEUES.key(), reference);
+  }
+
+  /** Asks SQS, and remembers the answer. */
+  ResolvedQueue lookUp(String reference) throws BrokerException {
+    ResolvedQueue queue = config.withTimeout(clients.resolve(parse(reference)));
+    shortestLockSeconds.accumulateAndGet(queue.visibilityTimeout().toSeconds(), Math::min);
+    found.put(reference, queue);
+    return queue;
+  }
+
+  /** Returns null until the queue has been looked up. */
+  @Nullable ResolvedQueue get(String reference) {
+    return found.get(reference);
+  }
+
+  Collection<ResolvedQueue> all() {
+    return found.values();
+  }
+
+  /** The shortest visibility timeout, that of dropped queues included. */
+  Duration shortestLock() {
+    return Duration.ofSeconds(shortestLockSeconds.get());
+  }
+
+  void forget(String reference) {
+    found.remove(reference);
+  }
+}
