@@ -47,6 +47,10 @@
             <configuration>
               <includes>
                 <include>**/contract/*Probe*</include>
+                <include>**/sink/RunningSink.class</include>
+                <include>**/sink/FakeContext.class</include>
+                <include>**/sink/Records.class</include>
+                <include>**/sink/TestSinkConfig.class</include>
               </includes>
             </configuration>
           </execution>

@@ -1,11 +1,11 @@
 package com.babelqueue.connect.sink;
 
+import com.babelqueue.connect.broker.BrokerException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,8 +42,11 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
   /** The destinations with a group to claim, in round-robin order. */
   private final Set<Destination> turns = new LinkedHashSet<>();
 
-  /** The groups and destinations that have failed since the last {@link #add}. */
-  private final Set<Fence> fences = new HashSet<>();
+  /**
+   * The groups and destinations that have failed since the last {@link #add}, each with the outcome
+   * to report for a message that would overtake the failed one.
+   */
+  private final Map<Fence, Consumer<Send>> fences = new HashMap<>();
 
   /**
    * The messages returned to the engine since the last add. When such a message is added again, the
@@ -54,10 +58,11 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
   public synchronized void add(List<M> entries) {
     // Once this call has returned a group's message to the engine, it must return the group's later
     // messages too, even if their fence is removed during the loop.
-    Set<Fence> stopped = new HashSet<>();
+    Map<Fence, Consumer<Send>> stopped = new HashMap<>();
     for (M entry : entries) {
-      if (isFenced(entry, stopped)) {
-        entry.send().retry(FOLLOWS);
+      Consumer<Send> fenced = fence(entry, stopped);
+      if (fenced != null) {
+        fenced.accept(entry.send());
       } else {
         destinations.computeIfAbsent(entry.destination(), Destination::new).add(entry);
       }
@@ -70,9 +75,10 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
     }
   }
 
-  private boolean isFenced(M entry, Set<Fence> stopped) {
+  /** Returns the outcome for a message that would overtake a failed one; null for any other. */
+  private @Nullable Consumer<Send> fence(M entry, Map<Fence, Consumer<Send>> stopped) {
     if (fences.isEmpty() && stopped.isEmpty()) {
-      return false;
+      return null;
     }
     Fence group = new Fence(entry.destination(), entry.group());
     Fence destination = new Fence(entry.destination(), null);
@@ -80,20 +86,28 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
       fences.remove(group);
       fences.remove(destination);
     }
-    if (fences.contains(group) || fences.contains(destination)) {
-      stopped.add(group);
+    Consumer<Send> report =
+        fences.containsKey(destination) ? fences.get(destination) : fences.get(group);
+    if (report != null) {
+      stopped.put(group, report);
     }
-    return stopped.contains(group);
+    return stopped.get(group);
   }
 
   /**
    * Claims a group that has messages and no batch in flight. Destinations are served round-robin,
    * as are the groups of each destination.
    *
+   * @param capacity how many more batches a destination may start
    * @return null if there is none
    */
-  public synchronized @Nullable Group claim() {
-    return turns.isEmpty() ? null : turns.iterator().next().claim();
+  public synchronized @Nullable Group claim(ToIntFunction<String> capacity) {
+    for (Destination destination : turns) {
+      if (capacity.applyAsInt(destination.name) > 0) {
+        return destination.claim();
+      }
+    }
+    return null;
   }
 
   /**
@@ -109,13 +123,20 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
   }
 
   /**
-   * Returns how many batches of this size the waiting messages would fill. It counts only
-   * destinations that have an unclaimed group.
+   * Returns how many batches of this size could start. It counts only destinations that have an
+   * unclaimed group.
+   *
+   * @param enough the number at which counting may stop
+   * @param capacity how many more batches a destination may start
    */
-  public synchronized int batches(int size) {
+  public synchronized int batches(int size, int enough, ToIntFunction<String> capacity) {
     int batches = 0;
     for (Destination destination : turns) {
-      batches += (destination.waiting + size - 1) / size;
+      batches +=
+          Math.min((destination.waiting + size - 1) / size, capacity.applyAsInt(destination.name));
+      if (batches >= enough) {
+        break;
+      }
     }
     return batches;
   }
@@ -137,13 +158,13 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
    * @param report reports the failed message's outcome
    */
   public synchronized void failGroup(M failed, Runnable report) {
-    fences.add(new Fence(failed.destination(), failed.group()));
+    fences.put(new Fence(failed.destination(), failed.group()), GroupedSends::retryAsFollower);
     returned.add(failed.send().message());
     report.run();
     Destination destination = destinations.get(failed.destination());
     Group group = destination == null ? null : destination.groups.get(failed.group());
     if (group != null) {
-      returnAll(group.drain(), send -> send.retry(FOLLOWS));
+      returnAll(group.drain(), GroupedSends::retryAsFollower);
     }
   }
 
@@ -156,9 +177,22 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
    */
   public synchronized void failDestination(
       String destination, List<M> failed, Consumer<Send> report, String reason) {
-    fences.add(new Fence(destination, null));
+    fences.put(new Fence(destination, null), GroupedSends::retryAsFollower);
     returnAll(failed, report);
     returnAll(drain(destination), send -> send.retry(reason));
+  }
+
+  /**
+   * Reports the messages of a failed call, and all that follow them to their destination, as {@link
+   * Send#unavailable}. A retry would count as a response from the broker. Call this before their
+   * groups are released.
+   */
+  public synchronized void unavailable(
+      String destination, List<M> failed, BrokerException failure) {
+    Consumer<Send> report = send -> send.unavailable(failure);
+    fences.put(new Fence(destination, null), report);
+    returnAll(failed, report);
+    returnAll(drain(destination), report);
   }
 
   /**
@@ -171,6 +205,10 @@ public final class GroupedSends<M extends GroupedSends.Entry> {
         failDestination(destination.name, drain(destination.name), Send::unsent, FOLLOWS);
       }
     }
+  }
+
+  private static void retryAsFollower(Send send) {
+    send.retry(FOLLOWS);
   }
 
   private void returnAll(List<M> entries, Consumer<Send> report) {

@@ -1,5 +1,7 @@
 package com.babelqueue.connect.sink;
 
+import com.babelqueue.connect.broker.BrokerException;
+
 /**
  * One attempt to send a message, and the callback for its outcome. The first outcome counts, and
  * later ones are ignored. Any thread may report.
@@ -28,6 +30,17 @@ public interface Send {
   void retry(String reason);
 
   /**
+   * Reports that a call for one of several destinations failed with a server error, a timeout or a
+   * broken connection, so that the message may or may not have arrived. The destination backs off
+   * alone, and the record is never blamed. The engine decides whether this is an outage (SINK-10).
+   *
+   * @param failure an outage, which the engine treats as a lost connection if all destinations fail
+   */
+  default void unavailable(BrokerException failure) {
+    retry(failure.getMessage());
+  }
+
+  /**
    * Reports that the broker throttled a message that the sender could resend by itself, so that the
    * engine keeps fewer messages in flight. This is not an outcome, and may be called repeatedly.
    *
@@ -39,11 +52,11 @@ public interface Send {
   }
 
   /**
-   * Reports that the message was not sent because the connector is paused; see {@link
-   * Sender#returnUnsent}.
+   * Reports that the message was not sent, and may be sent again at once; see {@link
+   * Sender#returnUnsent} and {@link ParkedSends}.
    */
   default void unsent() {
-    retry("paused");
+    retry("not sent yet");
   }
 
   /**

@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +74,17 @@ public interface Sender extends AutoCloseable {
    */
   default boolean isAlive() {
     return false;
+  }
+
+  /**
+   * Starts a check of whether the broker responds at all. Called after {@link Send#unavailable} if
+   * nothing else has had a response; must not wait.
+   *
+   * @return a future that fails, within a time limit, unless the broker responds. By default it has
+   *     failed, and the connection counts as lost
+   */
+  default CompletableFuture<?> probe() {
+    return CompletableFuture.failedFuture(new UnsupportedOperationException());
   }
 
   /**

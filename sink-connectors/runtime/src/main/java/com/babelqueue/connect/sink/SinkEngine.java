@@ -82,8 +82,8 @@ final class SinkEngine {
   private final TaskFailure failure;
 
   /**
-   * Gives a commit by count the rest of {@link #COMMIT_WAIT} if {@link #close} follows it, and
-   * raises the returned offsets. Connect reads them only after close (SINK-5).
+   * Gives a brief commit the rest of {@link #COMMIT_WAIT} if {@link #close} follows it, and raises
+   * the returned offsets. Connect reads them only after close (SINK-5).
    */
   private @Nullable Runnable finishCommit;
 
@@ -226,16 +226,24 @@ final class SinkEngine {
     if (pause.isPaused()) {
       connection.returnUnsent();
     }
-    // Commits triggered by the record count are frequent, so an unresponsive destination may delay
-    // them only briefly.
-    boolean byCount = offsets.uncommitted() >= recordsPerCommit;
-    Map<TopicPartition, OffsetAndMetadata> committable =
-        awaitCommittable(current, byCount ? PUT_WAIT : COMMIT_WAIT);
+    Duration wait = commitWait();
+    Map<TopicPartition, OffsetAndMetadata> committable = awaitCommittable(current, wait);
     finishCommit =
-        byCount
-            ? () -> committable.putAll(awaitCommittable(current, COMMIT_WAIT.minus(PUT_WAIT)))
-            : null;
+        wait.equals(COMMIT_WAIT)
+            ? null
+            : () -> committable.putAll(awaitCommittable(current, COMMIT_WAIT.minus(wait)));
     return committable;
+  }
+
+  /**
+   * Returns how long a commit waits at first. Nothing is sent meanwhile, so a wait for an
+   * unresponsive destination would delay the others, and commits by count are frequent.
+   */
+  private Duration commitWait() {
+    if (pipeline.hasUnresponsiveDestination()) {
+      return NextCall.SOON;
+    }
+    return offsets.uncommitted() >= recordsPerCommit ? PUT_WAIT : COMMIT_WAIT;
   }
 
   private Map<TopicPartition, OffsetAndMetadata> awaitCommittable(

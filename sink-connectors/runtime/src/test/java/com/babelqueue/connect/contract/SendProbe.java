@@ -1,5 +1,6 @@
 package com.babelqueue.connect.contract;
 
+import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.EnvelopeScanner;
@@ -71,6 +72,11 @@ public final class SendProbe implements Send {
   }
 
   @Override
+  public void unavailable(BrokerException failure) {
+    outcome.complete(new Outcome(Kind.UNAVAILABLE, failure.getMessage(), null));
+  }
+
+  @Override
   public void refused(String reason, String detail) {
     outcome.complete(new Outcome(Kind.REFUSED, reason, detail));
   }
@@ -112,6 +118,7 @@ public final class SendProbe implements Send {
   public enum Kind {
     SENT,
     RETRY,
+    UNAVAILABLE,
     REFUSED,
     UNROUTABLE,
     REJECTED

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -88,6 +89,17 @@ final class ScriptedSender implements Sender {
     while (openAreUnsent && !open.isEmpty()) {
       open.remove().unsent();
     }
+  }
+
+  /** The result of each probe. */
+  CompletableFuture<?> probe = CompletableFuture.completedFuture(null);
+
+  int probes;
+
+  @Override
+  public CompletableFuture<?> probe() {
+    probes++;
+    return probe;
   }
 
   @Override

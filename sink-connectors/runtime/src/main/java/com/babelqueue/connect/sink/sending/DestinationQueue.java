@@ -23,7 +23,7 @@ final class DestinationQueue {
   /**
    * The time in ns without a confirmation after which a destination's backlog counts as blocked.
    */
-  private static final long SILENCE = Duration.ofSeconds(2).toNanos();
+  static final long SILENCE = Duration.ofSeconds(2).toNanos();
 
   final String name;
   final DestinationHistory history;
@@ -195,10 +195,27 @@ final class DestinationQueue {
    * of a nearly full queue), or does not respond.
    */
   boolean isBlocked(long now) {
-    return blocked
-        || recoverUpTo != NOT_RECOVERING
-        || window.isNarrowed()
-        || (inFlight > 0 && now - sentAt >= SILENCE);
+    return blocked || recoverUpTo != NOT_RECOVERING || window.isNarrowed() || isSilent(now);
+  }
+
+  /** Whether even the latest send has been in flight for long. */
+  boolean isSilent(long now) {
+    return inFlight > 0 && now - sentAt >= SILENCE;
+  }
+
+  boolean isHeld() {
+    return held;
+  }
+
+  /** Restarts the refusal timeout, since a failure without a response is no refusal. */
+  void forgetRefusals() {
+    blocked = false;
+  }
+
+  /** Lets a held queue resume once nothing is in flight. */
+  void endBackoff(long now) {
+    heldUntil = now;
+    backoff.reset();
   }
 
   /** Resumes sending at once, after the failed message has gone to a retry or dead-letter topic. */
@@ -215,7 +232,7 @@ final class DestinationQueue {
   void connectionLost() {
     inFlight = 0;
     inFlightBytes = 0;
-    blocked = false;
+    forgetRefusals();
   }
 
   void select(Predicate<PendingMessage> condition, Collection<PendingMessage> selected) {

@@ -99,7 +99,26 @@ final class DestinationQueues {
 
   /** Whether the task has recently had messages for more than one destination. */
   boolean areSeveral() {
-    return queues.size() + idle.size() > 1;
+    return known() > 1;
+  }
+
+  /** Returns the number of destinations that have messages, or recently had some. */
+  int known() {
+    return queues.size() + idle.size();
+  }
+
+  /** Returns the number of destinations that have messages. */
+  int active() {
+    return queues.size();
+  }
+
+  boolean hasMessages(String name) {
+    return queues.containsKey(name);
+  }
+
+  /** Whether a message's destination has failed, and has not resumed sending yet. */
+  boolean isHeld(PendingMessage pending) {
+    return queue(pending).isHeld();
   }
 
   DestinationHistory history(PendingMessage pending) {
@@ -111,9 +130,14 @@ final class DestinationQueues {
     arrived(pending);
   }
 
-  /** Whether anything could be sent if there were capacity. */
+  /**
+   * Whether anything could be sent if there were capacity. A silent destination among several does
+   * not count, since a wait for its capacity would delay new records for the others.
+   */
   boolean hasSendable(long now) {
-    return queues.values().stream().anyMatch(queue -> queue.isSendable(now));
+    boolean several = areSeveral();
+    return queues.values().stream()
+        .anyMatch(queue -> queue.isSendable(now) && !(several && queue.isSilent(now)));
   }
 
   /** Whether a message waits only for earlier messages to its destination to be confirmed. */
@@ -124,22 +148,27 @@ final class DestinationQueues {
   /**
    * Takes the messages that may be sent, oldest first across all queues. It stops at the first
    * message that exceeds the in-flight limits, so that smaller messages cannot starve that message.
-   * A destination that has used its share of the limits is skipped.
+   * A destination that has used its share of the limits is skipped. While a lost connection keeps
+   * the task's send window narrow, a silent destination neither gets nor uses a place in it.
    *
    * @param inFlight the messages in flight and their limits
    * @param each receives the messages, and adds them to those in flight
    */
   void take(long now, int limit, InFlightSends inFlight, Consumer<PendingMessage> each) {
     PriorityQueue<DestinationQueue> sendable = new PriorityQueue<>(OLDEST_HEAD_FIRST);
+    boolean narrow = areSeveral() && inFlight.isNarrowed();
+    int silent = 0;
     for (DestinationQueue queue : queues.values()) {
-      if (queue.isSendable(now)) {
+      if (narrow && queue.isSilent(now)) {
+        silent += queue.inFlight();
+      } else if (queue.isSendable(now)) {
         sendable.add(queue);
       }
     }
     int taken = 0;
     while (taken < limit
         && !sendable.isEmpty()
-        && inFlight.hasCapacityFor(sendable.peek().head().size)) {
+        && inFlight.hasCapacityFor(sendable.peek().head().size, silent)) {
       DestinationQueue queue = sendable.remove();
       if (!inFlight.isShareFree(queue.inFlight(), queue.inFlightBytes())) {
         continue;
@@ -179,10 +208,7 @@ final class DestinationQueues {
 
   /** Ends a failed attempt, and queues its message ahead of later ones. */
   void failed(PendingMessage pending, long now, RecordError error) {
-    DestinationQueue queue = queue(pending);
-    queue.attemptEnded(pending);
-    queue.fail(pending, now);
-    arrived(pending);
+    DestinationQueue queue = requeue(pending, now);
     queue.refusalLogged |=
         warnings.warn(
             error.reason(),
@@ -190,6 +216,29 @@ final class DestinationQueues {
             task,
             queue.name,
             error);
+  }
+
+  /** Works like {@link #failed}, for an attempt to which the destination gave no response. */
+  void unavailable(PendingMessage pending, long now) {
+    requeue(pending, now).forgetRefusals();
+  }
+
+  private DestinationQueue requeue(PendingMessage pending, long now) {
+    DestinationQueue queue = queue(pending);
+    queue.attemptEnded(pending);
+    queue.fail(pending, now);
+    arrived(pending);
+    return queue;
+  }
+
+  /** Ends a destination's backoff, and returns how many messages wait for it. */
+  int endBackoff(String name) {
+    DestinationQueue queue = queues.get(name);
+    if (queue == null) {
+      return 0;
+    }
+    queue.endBackoff(ticker.getAsLong());
+    return queue.backlog().messages();
   }
 
   /**

@@ -55,11 +55,15 @@ final class InFlightSends {
     this.metrics = metrics;
   }
 
-  /** Whether a message of this size may be sent now; always true if nothing is in flight. */
-  boolean hasCapacityFor(int size) {
+  /**
+   * Whether a message of this size may be sent now; always true if nothing is in flight.
+   *
+   * @param silent how many attempts do not count against the send window
+   */
+  boolean hasCapacityFor(int size, int silent) {
     return attempts.isEmpty()
         || (attempts.size() < maxMessages
-            && window.isOpen(attempts.size())
+            && window.isOpen(attempts.size() - silent)
             && bytes + size <= maxBytes);
   }
 
@@ -97,6 +101,21 @@ final class InFlightSends {
     bytes -= attempt.pending.size;
     updateGauges();
     return true;
+  }
+
+  boolean contains(SendAttempt attempt) {
+    return attempts.contains(attempt);
+  }
+
+  /** Whether a lost connection or a trial still keeps the send window narrow. */
+  boolean isNarrowed() {
+    return window.isNarrowed();
+  }
+
+  /** Returns the oldest attempt if it has been in flight for long, or null. */
+  @Nullable SendAttempt silent(long now) {
+    SendAttempt oldest = attempts.isEmpty() ? null : attempts.iterator().next();
+    return oldest != null && now - oldest.sentAt >= DestinationQueue.SILENCE ? oldest : null;
   }
 
   Iterable<SendAttempt> all() {

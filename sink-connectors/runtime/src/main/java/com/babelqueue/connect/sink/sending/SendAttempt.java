@@ -1,5 +1,6 @@
 package com.babelqueue.connect.sink.sending;
 
+import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.OutcomeQueue;
 import com.babelqueue.connect.sink.RecordOrigin;
@@ -67,6 +68,11 @@ final class SendAttempt implements Send {
   @Override
   public void retry(String reason) {
     report(() -> pipeline.retry(this, reason));
+  }
+
+  @Override
+  public void unavailable(BrokerException failure) {
+    report(() -> pipeline.unavailable(this, failure));
   }
 
   @Override

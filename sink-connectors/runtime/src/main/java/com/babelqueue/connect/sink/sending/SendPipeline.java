@@ -48,6 +48,7 @@ public final class SendPipeline {
   private final SinkMetrics metrics;
   private final LongSupplier ticker;
   private final RefusedDeliveries refused;
+  private final UnavailableDestinations unavailable;
 
   /**
    * The messages being written to a retry or dead-letter topic under exactly-once. Nothing is sent
@@ -100,6 +101,8 @@ public final class SendPipeline {
     this.metrics = metrics;
     this.ticker = ticker;
     this.refused = new RefusedDeliveries(config, queues, errant, this::settle, metrics, ticker);
+    this.unavailable =
+        new UnavailableDestinations(task, queues, connection, outcomes, metrics, ticker);
   }
 
   /** Accepts a message to send, unless it is a duplicate. */
@@ -118,6 +121,7 @@ public final class SendPipeline {
 
   private void admit(PendingMessage pending) {
     if (duplicates.admit(pending)) {
+      unavailable.arriving(pending);
       queues.add(pending);
     }
   }
@@ -185,6 +189,12 @@ public final class SendPipeline {
     return queues.isBlocked(destination, ticker.getAsLong());
   }
 
+  /** Whether one of several destinations fails or does not respond. */
+  public boolean hasUnresponsiveDestination() {
+    return queues.areSeveral()
+        && (!unavailable.isEmpty() || inFlight.silent(ticker.getAsLong()) != null);
+  }
+
   /**
    * Checks for an overdue confirmation.
    *
@@ -192,8 +202,10 @@ public final class SendPipeline {
    */
   public void checkOverdue() throws BrokerException {
     queues.logSums();
-    SendAttempt overdue =
-        inFlight.overdue(ticker.getAsLong(), connection.isAlive(), connection.timeoutFactor());
+    unavailable.logSums();
+    long now = ticker.getAsLong();
+    unavailable.checkSilence(inFlight.silent(now), now);
+    SendAttempt overdue = inFlight.overdue(now, connection.isAlive(), connection.timeoutFactor());
     if (overdue != null) {
       throw BrokerException.outage(
           "no confirmation within "
@@ -251,6 +263,7 @@ public final class SendPipeline {
       }
     }
     int count = unconfirmed.size();
+    int failedBefore = unavailable.connectionLost();
     queues.connectionLost(unconfirmed);
     boolean blamed = clientFailed || connection.blamesMessage(cause);
     clientFailed = false;
@@ -264,7 +277,7 @@ public final class SendPipeline {
               RecordError.ENDS_CONNECTION,
               "the connection ended each time that the message was sent: " + cause.getMessage()));
     }
-    return count;
+    return count + failedBefore;
   }
 
   /** Drops the messages of partitions that were revoked or are reread. */
@@ -334,6 +347,23 @@ public final class SendPipeline {
     if (endFailedAttempt(attempt)) {
       refused.busy(attempt.pending, reason);
     }
+  }
+
+  /**
+   * Applies a failure without a response from the destination.
+   *
+   * @throws BrokerException if it is an outage
+   */
+  void unavailable(SendAttempt attempt, BrokerException failure) throws BrokerException {
+    if (attempt.pending.settled || !inFlight.contains(attempt)) {
+      unsent(attempt);
+      return;
+    }
+    unavailable.checkOutage(attempt.pending, inFlight.size(), failure);
+    long now = ticker.getAsLong();
+    inFlight.remove(attempt, now);
+    suspects.release();
+    unavailable.failed(attempt, failure, attemptCount, now);
   }
 
   void throttled() {
@@ -406,6 +436,7 @@ public final class SendPipeline {
       return false;
     }
     connection.works();
+    unavailable.responded(attempt.pending, attemptCount);
     if (suspects.responded(attempt.pending)) {
       inFlight.probe();
     }

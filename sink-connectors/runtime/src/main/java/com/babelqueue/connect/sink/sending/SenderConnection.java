@@ -15,6 +15,7 @@ import com.babelqueue.connect.sink.SinkMetrics;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -39,12 +40,16 @@ public final class SenderConnection {
   private final OutcomeQueue outcomes;
   private final RepeatedWarnings warnings;
   private final Reconnector reconnector;
+  private final SinkMetrics metrics;
 
   /** Identifies the connection that is open; null while there is none. */
   private @Nullable Object session;
 
   /** Whether the current connection has had any response. */
   private boolean responded;
+
+  /** Whether the next connection attempt ignores the backoff. */
+  private boolean backoffSkipped;
 
   private final AdaptiveTimeout timeout = new AdaptiveTimeout(MAX_TIMEOUT_FACTOR);
 
@@ -58,6 +63,7 @@ public final class SenderConnection {
     this.task = task;
     this.sender = sender;
     this.outcomes = outcomes;
+    this.metrics = metrics;
     this.warnings = new RepeatedWarnings(LOG, ticker);
     this.reconnector = new Reconnector(task, backoff, warnings, metrics, ticker);
   }
@@ -68,7 +74,12 @@ public final class SenderConnection {
 
   /** Returns the time until the next connection attempt; not positive if it is due. */
   public Duration untilRetry() {
-    return reconnector.untilRetry();
+    return backoffSkipped ? Duration.ZERO : reconnector.untilRetry();
+  }
+
+  /** Makes the next connection attempt due at once, unless a connection is open. */
+  void skipBackoff() {
+    backoffSkipped = !isOpen();
   }
 
   /**
@@ -84,6 +95,7 @@ public final class SenderConnection {
     if (untilRetry().compareTo(Duration.ZERO) > 0) {
       return false;
     }
+    backoffSkipped = false;
     Object opened = new Object();
     sender.patience(timeoutFactor());
     sender.open(cause -> outcomes.add(() -> failIfCurrent(opened, cause)));
@@ -96,6 +108,21 @@ public final class SenderConnection {
   void works() {
     responded = true;
     reconnector.works();
+  }
+
+  boolean isInOutage() {
+    return reconnector.isInOutage();
+  }
+
+  /** Keeps reporting an outage while the sends of a new connection only fail. */
+  void stillFails(BrokerException failure) {
+    if (isInOutage()) {
+      metrics.lost(failure, false);
+    }
+  }
+
+  CompletableFuture<?> probe() {
+    return sender.probe();
   }
 
   /**

@@ -6,6 +6,7 @@ import com.babelqueue.connect.sink.GroupedSends;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,9 +25,17 @@ final class Batch {
     this.freeBytes = maxBytes;
   }
 
-  /** Fills a batch for the next queue in round-robin order; null if nothing may be sent now. */
-  static @Nullable Batch take(GroupedSends<BatchEntry> sends, SqsSinkConfig config, long maxBytes) {
-    GroupedSends<BatchEntry>.Group group = sends.claim();
+  /**
+   * Fills a batch for the next queue in round-robin order; null if nothing may be sent now.
+   *
+   * @param capacity how many more calls each queue may start, by its URL
+   */
+  static @Nullable Batch take(
+      GroupedSends<BatchEntry> sends,
+      ToIntFunction<String> capacity,
+      SqsSinkConfig config,
+      long maxBytes) {
+    GroupedSends<BatchEntry>.Group group = sends.claim(capacity);
     if (group == null) {
       return null;
     }

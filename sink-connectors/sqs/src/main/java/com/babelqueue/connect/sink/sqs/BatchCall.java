@@ -79,7 +79,7 @@ final class BatchCall {
       String fault = SqsFailures.contentFault(e);
       if (fault == null) {
         BrokerException failure = clients.failure("sending to queue " + queue.name(), e);
-        if (!failure.isOfPlace() || !destinations.forget(queue)) {
+        if (failure.isRetriable() || !failure.isOfPlace() || !destinations.forget(queue)) {
           throw failure;
         }
         batch.forEach(entry -> entry.send().unroutable(SqsSender.FORBIDDEN, failure.getMessage()));

@@ -5,16 +5,19 @@ import com.babelqueue.connect.broker.CallPool;
 import com.babelqueue.connect.broker.sqs.ResolvedQueue;
 import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.broker.sqs.SqsQueue;
+import com.babelqueue.connect.sink.ParkedSends;
 import com.babelqueue.connect.sink.Send;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +35,11 @@ final class Destinations implements AutoCloseable {
 
   private static final String MISSING = "destination";
 
+  /** How long a lookup that found no queue, or that failed, is valid. */
   private static final Duration MISSING_FOR = Duration.ofSeconds(10);
+
+  /** The request timeout is this many times the longest wait of the task thread for lookups. */
+  private static final int WAITS_PER_TIMEOUT = 10;
 
   /** The size at which the cache is cleared, since a template can name any number of queues. */
   private static final int MAX_CACHED = 10_000;
@@ -43,7 +50,7 @@ final class Destinations implements AutoCloseable {
   private final Map<String, LookUp> cache = new ConcurrentHashMap<>();
 
   /** The started lookups whose result is not yet used. Owned by the task thread. */
-  private final Map<String, Future<LookUp>> pendingLookUps = new HashMap<>();
+  private final Map<String, CompletableFuture<LookUp>> pendingLookUps = new HashMap<>();
 
   private final ExecutorService pool;
 
@@ -75,45 +82,68 @@ final class Destinations implements AutoCloseable {
               + " has no content-based deduplication; enable it on the queue, or set this setting to false",
           null);
     }
-    cache.put(SqsSinkConfig.QUEUE.of(config), new LookUp(queue, false, Long.MAX_VALUE));
-  }
-
-  /** Starts parallel lookups for the destinations that are not cached. */
-  void lookAhead(Set<String> destinations) {
-    for (String destination : destinations) {
-      if (known(destination) == null) {
-        pendingLookUps.computeIfAbsent(destination, name -> pool.submit(() -> lookUp(name)));
-      }
-    }
-  }
-
-  private @Nullable LookUp known(String destination) {
-    LookUp known = cache.get(destination);
-    return known == null || known.until() <= clock.millis() ? null : known;
+    cache.put(SqsSinkConfig.QUEUE.of(config), new LookUp(queue, false, null, Long.MAX_VALUE));
   }
 
   /**
-   * Returns a message's queue. It calls SQS the first time that a queue is named, and again while
-   * it is missing.
+   * Returns the lookups of the sends' destinations. It calls SQS, in parallel, the first time that
+   * a queue is named, and again while it is missing or its lookup fails. It waits only briefly, and
+   * not at all for a queue whose last lookup met an outage.
    *
-   * @return null if there is no such queue, after reporting the send as failed
-   * @throws BrokerException if access is denied, or SQS is unreachable
+   * @return the results by destination; without those that are still {@link #pending}
+   * @throws BrokerException if the wait is interrupted
    */
-  @Nullable ResolvedQueue find(Send send) throws BrokerException {
-    String destination = send.message().destination();
-    LookUp known = known(destination);
-    if (known == null) {
-      Future<LookUp> begun = pendingLookUps.remove(destination);
-      known = begun == null ? lookUp(destination) : CallPool.answer(begun, "looking up a queue");
-      if (cache.size() >= MAX_CACHED) {
-        cache.clear();
+  Map<String, LookUp> find(List<Send> sends) throws BrokerException {
+    Map<String, LookUp> found = new HashMap<>();
+    Map<String, CompletableFuture<LookUp>> needed = new HashMap<>();
+    List<CompletableFuture<LookUp>> awaited = new ArrayList<>();
+    long now = clock.millis();
+    for (Send send : sends) {
+      String destination = send.message().destination();
+      if (found.containsKey(destination) || needed.containsKey(destination)) {
+        continue;
       }
-      cache.put(destination, known);
+      LookUp last = cache.get(destination);
+      if (last != null && last.failure() == null && last.until() > now) {
+        found.put(destination, last);
+        continue;
+      }
+      CompletableFuture<LookUp> lookUp = pendingLookUps.get(destination);
+      if (lookUp == null || (lookUp.isDone() && lookUp.join().until() <= now)) {
+        lookUp = CompletableFuture.supplyAsync(() -> tryLookUp(destination), pool);
+        pendingLookUps.put(destination, lookUp);
+        if (last == null || !last.isOutage()) {
+          awaited.add(lookUp);
+        }
+      }
+      needed.put(destination, lookUp);
     }
-    if (known.queue() == null) {
-      reportMissing(send, known.surelyMissing());
+    try {
+      ParkedSends.awaitBriefly(
+          awaited, config.settings().requestTimeout().dividedBy(WAITS_PER_TIMEOUT));
+    } catch (InterruptedException e) {
+      throw BrokerException.interrupted("looking up a queue", e);
     }
-    return known.queue();
+    needed.forEach((destination, lookUp) -> {
+      if (lookUp.isDone()) {
+        found.put(destination, remember(destination, lookUp.join()));
+      }
+    });
+    return found;
+  }
+
+  private LookUp remember(String destination, LookUp result) {
+    pendingLookUps.remove(destination);
+    if (cache.size() >= MAX_CACHED) {
+      cache.clear();
+    }
+    cache.put(destination, result);
+    return result;
+  }
+
+  /** Returns the lookup of a destination for which {@link #find} has just returned no result. */
+  CompletableFuture<?> pending(String destination) {
+    return Objects.requireNonNull(pendingLookUps.get(destination));
   }
 
   /**
@@ -141,21 +171,32 @@ final class Destinations implements AutoCloseable {
     }
   }
 
+  private LookUp tryLookUp(String destination) {
+    try {
+      return lookUp(destination);
+    } catch (BrokerException e) {
+      return new LookUp(null, false, e, clock.millis() + MISSING_FOR.toMillis());
+    }
+  }
+
   private LookUp lookUp(String destination) throws BrokerException {
     SqsQueue reference;
     try {
       reference = SqsQueue.parse(SqsSinkConfig.QUEUE.key(), destination);
     } catch (ConfigException e) {
-      return new LookUp(null, true, Long.MAX_VALUE);
+      return new LookUp(null, true, null, Long.MAX_VALUE);
     }
     if (!clients.reach(reference)) {
-      return new LookUp(null, true, Long.MAX_VALUE);
+      return new LookUp(null, true, null, Long.MAX_VALUE);
     }
     Optional<ResolvedQueue> found = clients.find(reference);
     return found.isPresent()
-        ? new LookUp(found.get(), false, Long.MAX_VALUE)
+        ? new LookUp(found.get(), false, null, Long.MAX_VALUE)
         : new LookUp(
-            null, clients.isSurelyMissing(reference), clock.millis() + MISSING_FOR.toMillis());
+            null,
+            clients.isSurelyMissing(reference),
+            null,
+            clock.millis() + MISSING_FOR.toMillis());
   }
 
   /**
@@ -179,7 +220,16 @@ final class Destinations implements AutoCloseable {
    *
    * @param queue null if there is none
    * @param surelyMissing whether a missing permission is ruled out
+   * @param failure why the lookup failed, or null. A failure is used only once
    * @param until when the result expires, in ms of the clock
    */
-  private record LookUp(@Nullable ResolvedQueue queue, boolean surelyMissing, long until) {}
+  record LookUp(
+      @Nullable ResolvedQueue queue,
+      boolean surelyMissing,
+      @Nullable BrokerException failure,
+      long until) {
+    boolean isOutage() {
+      return failure != null && failure.isRetriable();
+    }
+  }
 }

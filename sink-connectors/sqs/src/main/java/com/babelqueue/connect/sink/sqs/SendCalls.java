@@ -7,11 +7,18 @@ import com.babelqueue.connect.broker.CallPool;
 import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.broker.sqs.LinkCapacity;
 import com.babelqueue.connect.broker.sqs.SqsBinding;
+import com.babelqueue.connect.sink.CallShares;
 import com.babelqueue.connect.sink.GroupedSends;
 import com.babelqueue.connect.sink.sqs.BatchCall.Resend;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,10 +26,11 @@ import org.jspecify.annotations.Nullable;
  * thread fills a batch only when it is free to send it, so batches are as full as the load allows
  * and none waits for a timer.
  *
- * <p>The first {@link BatchCall} that throws counts as a lost connection: nothing more is sent, to
- * keep the order, and the engine resends the unconfirmed messages. The failure is reported once the
- * other calls have ended, since the engine would otherwise abandon those calls and send their
- * messages twice. The task thread adds messages; the pool's threads report outcomes.
+ * <p>With a template, an outage of a {@link BatchCall} concerns its queue alone. Any other failure
+ * that it throws counts as a lost connection: nothing more is sent, to keep the order, and the
+ * engine resends the unconfirmed messages. The failure is reported once the other calls have ended,
+ * since the engine would otherwise abandon those calls and send their messages twice. The task
+ * thread adds messages; the pool's threads report outcomes.
  */
 final class SendCalls implements AutoCloseable {
   /** The initial backoff before a throttled message is resent; it doubles each time. */
@@ -50,8 +58,10 @@ final class SendCalls implements AutoCloseable {
   /** How many threads of the pool send or are about to. Guarded by lock. */
   private int running;
 
-  /** How many of the running threads are in a call. Guarded by lock. */
-  private int sending;
+  /** The calls in flight. Guarded by lock, like their shares. */
+  private final Set<Started> sending = new HashSet<>();
+
+  private final CallShares shares;
 
   /** Guarded by lock. */
   private boolean closed;
@@ -68,6 +78,7 @@ final class SendCalls implements AutoCloseable {
     this.link = link;
     this.config = config;
     this.lost = lost;
+    this.shares = new CallShares(config.sendThreads(), config.destination().isFixed());
     this.pool = CallPool.of(config.sendThreads(), "sqs-send-" + TaskSettings.name(config));
   }
 
@@ -95,35 +106,59 @@ final class SendCalls implements AutoCloseable {
 
   /** Starts a thread for each waiting batch, up to the limit. Called with the lock held. */
   private void startThreads() {
-    int batches = maySend() ? sends.batches(SqsBinding.MAX_BATCH) : 0;
-    boolean fifo = sends.anyNext(entry -> entry.queue().fifo());
-    // Under load the last batch, which may not be full, waits until a busy thread is free: AWS
-    // charges for each call, and counts it against a FIFO queue's quota.
-    int lingering = sending >= (fifo ? 1 : LIGHT_LOAD) ? 1 : 0;
-    int wanted = Math.min(batches + sending - lingering, config.sendThreads());
+    int threads = config.sendThreads();
+    int batches = sends.batches(SqsBinding.MAX_BATCH, threads - sending.size() + 1, capacity());
+    if (batches == 0) {
+      return;
+    }
+    int wanted = Math.min(batches + sending.size() - (lastBatchLingers() ? 1 : 0), threads);
     for (; running < wanted; running++) {
       pool.execute(this::work);
     }
   }
 
-  /** Whether another call may start. Called with the lock held. */
-  private boolean maySend() {
-    return !closed && failure == null && link.free() > 0;
+  /**
+   * Whether the last batch, which may not be full, waits until a busy thread is free: AWS charges
+   * for each call, and counts it against a FIFO queue's quota. It waits only for a call to its own
+   * queue, since another queue may never respond. Called with the lock held.
+   */
+  private boolean lastBatchLingers() {
+    return !sends.anyNext(entry -> !shares.hasCalls(entry.destination()))
+        && (sending.size() >= LIGHT_LOAD || sends.anyNext(entry -> entry.queue().fifo()));
+  }
+
+  /**
+   * Returns how many more calls each queue may start, by its URL. The queue with the most bytes in
+   * flight does not fill the link for the others, since it may never respond. Called with the lock
+   * held.
+   */
+  private ToIntFunction<String> capacity() {
+    if (closed || failure != null) {
+      return url -> 0;
+    }
+    long free = link.free();
+    if (free > 0 || sending.isEmpty()) {
+      return shares::available;
+    }
+    Map<String, Long> bytes = new HashMap<>();
+    sending.forEach(
+        started -> bytes.merge(started.batch().queue.url(), started.bytes(), Long::sum));
+    Map.Entry<String, Long> largest =
+        Collections.max(bytes.entrySet(), Map.Entry.comparingByValue());
+    return url ->
+        free + largest.getValue() > 0 && !url.equals(largest.getKey()) ? shares.available(url) : 0;
   }
 
   private void work() {
     for (Started next = next(); next != null; next = next()) {
       Batch batch = next.batch();
       try {
-        List<Resend> failed = repeatThrottled(call.send(batch.entries));
-        next.transfer().end(batch.bytes());
-        settle(batch, failed);
+        settle(next, repeatThrottled(call.send(batch.entries)));
       } catch (BrokerException e) {
-        end(e);
+        fail(next, e, e.isRetriable() && !config.destination().isFixed());
       } catch (RuntimeException e) {
-        end(
-            BrokerException.outage(
-                "sending to queue " + batch.queue.name() + " failed unexpectedly", e));
+        String message = "sending to queue " + batch.queue.name() + " failed unexpectedly";
+        fail(next, BrokerException.outage(message, e), false);
       }
     }
   }
@@ -158,10 +193,13 @@ final class SendCalls implements AutoCloseable {
   private @Nullable Started next() {
     BrokerException toReport;
     synchronized (lock) {
-      Batch batch = maySend() ? Batch.take(sends, config, link.limit()) : null;
+      Batch batch = Batch.take(sends, capacity(), config, link.limit());
       if (batch != null) {
-        sending++;
-        return new Started(batch, link.begin(batch.bytes()));
+        long bytes = batch.bytes();
+        Started started = new Started(batch, bytes, link.begin(bytes));
+        sending.add(started);
+        shares.begin(batch.queue.url());
+        return started;
       }
       running--;
       toReport = running == 0 && !closed ? failure : null;
@@ -172,28 +210,43 @@ final class SendCalls implements AutoCloseable {
     return null;
   }
 
-  private void settle(Batch batch, List<Resend> failed) {
+  private void settle(Started started, List<Resend> failed) {
     synchronized (lock) {
-      sending--;
       for (Resend resend : failed) {
-        if (batch.queue.fifo()) {
+        if (started.batch().queue.fifo()) {
           sends.failGroup(resend.entry(), resend::report);
         } else {
           resend.report();
         }
       }
-      batch.release();
-      startThreads();
+      end(started, started.bytes());
     }
   }
 
-  private void end(BrokerException cause) {
+  /**
+   * Handles a call without a result.
+   *
+   * @param ofQueue whether the failure concerns only the call's queue; otherwise it ends the
+   *     session
+   */
+  private void fail(Started started, BrokerException cause, boolean ofQueue) {
     synchronized (lock) {
-      sending--;
-      if (failure == null) {
+      if (ofQueue) {
+        sends.unavailable(started.batch().queue.url(), started.batch().entries, cause);
+      } else if (failure == null) {
         failure = cause;
       }
+      end(started, 0);
     }
+  }
+
+  /** Frees what a call has used, and starts the next ones. Called with the lock held. */
+  private void end(Started started, long transferredBytes) {
+    started.transfer().end(transferredBytes);
+    sending.remove(started);
+    shares.end(started.batch().queue.url());
+    started.batch().release();
+    startThreads();
   }
 
   /** Abandons calls in flight; their messages may or may not arrive. */
@@ -205,5 +258,5 @@ final class SendCalls implements AutoCloseable {
     pool.shutdownNow();
   }
 
-  private record Started(Batch batch, LinkCapacity.Transfer transfer) {}
+  private record Started(Batch batch, long bytes, LinkCapacity.Transfer transfer) {}
 }

@@ -1,22 +1,26 @@
 package com.babelqueue.connect.sink.sqs;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.broker.sqs.LinkCapacity;
-import com.babelqueue.connect.broker.sqs.ResolvedQueue;
 import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.broker.sqs.SqsSettings;
 import com.babelqueue.connect.logging.EscapingLogger;
+import com.babelqueue.connect.sink.BrokerProbe;
 import com.babelqueue.connect.sink.OutboundMessage;
+import com.babelqueue.connect.sink.ParkedSends;
 import com.babelqueue.connect.sink.Send;
 import com.babelqueue.connect.sink.Sender;
 import com.babelqueue.connect.sink.SinkConfig;
+import com.babelqueue.connect.sink.sqs.Destinations.LookUp;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Duplicates.</b> A message with an unknown outcome is resent. A FIFO queue drops the copy by
  * its deduplication id within five minutes of the first; a standard queue keeps both.
  *
- * <p><b>Waiting.</b> {@link #send} waits only for the lookups of queues that are not cached, which
- * run in parallel.
+ * <p><b>Waiting.</b> {@link #send} waits only briefly, for the lookups of queues that are not
+ * cached, which run in parallel. The messages of a slower lookup are parked until it ends.
  *
  * <p>Called by the task thread; SQS's responses to sends are reported on this sender's own threads.
  */
@@ -64,7 +68,9 @@ final class SqsSender implements Sender {
       destinations.check();
       BatchCall call = new BatchCall(clients, destinations, callLimit());
       LinkCapacity link = new LinkCapacity(config.settings().requestTimeout(), System::nanoTime);
-      session = new Session(clients, destinations, new SendCalls(call, link, config, lost));
+      session =
+          new Session(
+              clients, destinations, new ParkedSends(), new SendCalls(call, link, config, lost));
     } catch (BrokerException | RuntimeException e) {
       clients.close();
       throw e;
@@ -85,31 +91,48 @@ final class SqsSender implements Sender {
   @Override
   public void send(List<Send> sends) throws BrokerException {
     Session open = Objects.requireNonNull(session);
-    open.destinations()
-        .lookAhead(
-            sends.stream().map(send -> send.message().destination()).collect(Collectors.toSet()));
-    List<BatchEntry> entries = new ArrayList<>(sends.size());
-    for (Send send : sends) {
-      ResolvedQueue queue = queue(open, send);
-      BatchEntry entry = queue == null ? null : factory.entry(send, queue);
-      if (entry != null) {
-        entries.add(entry);
+    List<Send> admitted = open.parked().admit(sends);
+    Map<String, LookUp> lookUps = open.destinations().find(admitted);
+    List<BatchEntry> entries = new ArrayList<>(admitted.size());
+    for (Send send : admitted) {
+      String destination = send.message().destination();
+      LookUp lookUp = lookUps.get(destination);
+      if (lookUp == null) {
+        open.parked().park(send, open.destinations().pending(destination));
+      } else if (lookUp.queue() == null) {
+        reportWithoutQueue(send, lookUp);
+      } else {
+        BatchEntry entry = factory.entry(send, lookUp.queue());
+        if (entry != null) {
+          entries.add(entry);
+        }
       }
     }
     open.calls().add(entries);
   }
 
-  /** Returns a send's queue, or null after reporting the send as failed. */
-  private @Nullable ResolvedQueue queue(Session open, Send send) throws BrokerException {
-    try {
-      return open.destinations().find(send);
-    } catch (BrokerException e) {
-      if (!e.isOfPlace() || config.destination().isFixed()) {
-        throw e;
-      }
-      send.unroutable(FORBIDDEN, e.getMessage());
-      return null;
+  /**
+   * Reports a send whose queue is missing, or could not be looked up.
+   *
+   * @throws BrokerException if the failure concerns the whole sink
+   */
+  private void reportWithoutQueue(Send send, LookUp lookUp) throws BrokerException {
+    BrokerException failure = lookUp.failure();
+    if (failure == null) {
+      Destinations.reportMissing(send, lookUp.surelyMissing());
+    } else if (config.destination().isFixed() || !(failure.isRetriable() || failure.isOfPlace())) {
+      throw failure;
+    } else if (failure.isRetriable()) {
+      send.unavailable(failure);
+    } else {
+      send.unroutable(FORBIDDEN, failure.getMessage());
     }
+  }
+
+  @Override
+  public CompletableFuture<?> probe() {
+    return BrokerProbe.start(
+        TaskSettings.name(config), Objects.requireNonNull(session).clients()::reach);
   }
 
   @Override
@@ -119,7 +142,9 @@ final class SqsSender implements Sender {
 
   @Override
   public void returnUnsent() {
-    Objects.requireNonNull(session).calls().returnUnsent();
+    Session open = Objects.requireNonNull(session);
+    open.parked().returnUnsent();
+    open.calls().returnUnsent();
   }
 
   @Override
@@ -147,5 +172,6 @@ final class SqsSender implements Sender {
     }
   }
 
-  private record Session(SqsClients clients, Destinations destinations, SendCalls calls) {}
+  private record Session(
+      SqsClients clients, Destinations destinations, ParkedSends parked, SendCalls calls) {}
 }
