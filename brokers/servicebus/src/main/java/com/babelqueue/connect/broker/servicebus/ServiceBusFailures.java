@@ -286,7 +286,8 @@ public final class ServiceBusFailures {
       case SERVER_BUSY_ERROR -> Undelivered.BUSY;
       case UNAUTHORIZED_ACCESS ->
           lacksPermission(amqp.get()) ? Undelivered.FORBIDDEN : Undelivered.LOST;
-      case NOT_FOUND -> amqp.get().isTransient() ? Undelivered.LOST : Undelivered.NO_ENTITY;
+      case NOT_FOUND -> amqp.get().isTransient() ? Undelivered.UNAVAILABLE : Undelivered.NO_ENTITY;
+      case INTERNAL_ERROR -> Undelivered.UNAVAILABLE;
       default -> Undelivered.LOST;
     };
   }
@@ -338,6 +339,8 @@ public final class ServiceBusFailures {
     DISABLED,
     /** The namespace is throttling. */
     BUSY,
+    /** Service Bus responded with an error of its own, which other entities may not have. */
+    UNAVAILABLE,
     /** There is no such entity. */
     NO_ENTITY,
     /** The credentials are valid but lack the permission to send to this entity. */

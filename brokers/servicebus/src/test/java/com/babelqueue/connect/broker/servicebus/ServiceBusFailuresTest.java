@@ -196,7 +196,7 @@ class ServiceBusFailuresTest {
     assertThat(ServiceBusFailures.undelivered(wrapped(new IllegalArgumentException("no text"))))
         .isEqualTo(Undelivered.INVALID);
     assertThat(ServiceBusFailures.undelivered(wrapped(amqp(AmqpErrorCondition.NOT_FOUND, true))))
-        .isEqualTo(Undelivered.LOST);
+        .isEqualTo(Undelivered.UNAVAILABLE);
     assertThat(ServiceBusFailures.undelivered(wrapped(new AmqpException(false, "no", null))))
         .isEqualTo(Undelivered.LOST);
     assertThat(ServiceBusFailures.undelivered(new IllegalStateException("closed")))

@@ -7,6 +7,7 @@ import com.babelqueue.connect.broker.servicebus.ServiceBusClients;
 import com.babelqueue.connect.broker.servicebus.ServiceBusFailures;
 import com.babelqueue.connect.broker.servicebus.ServiceBusFailures.Undelivered;
 import com.babelqueue.connect.broker.settings.TaskSettings;
+import com.babelqueue.connect.sink.CallShares;
 import com.babelqueue.connect.sink.GroupedSends;
 import com.babelqueue.connect.sink.OpenDestinations;
 import com.babelqueue.connect.sink.Send;
@@ -27,9 +28,9 @@ import reactor.core.publisher.Mono;
  * Sends over one connection, until it fails or closes. It keeps several batches in flight, each
  * from a different group, and turns the responses into outcomes.
  *
- * <p>The session's thread owns all state that is not marked as shared. The first outage or
- * misconfiguration ends the session: nothing more is sent, to keep the order, and the engine
- * resends the unconfirmed messages.
+ * <p>The session's thread owns all state that is not marked as shared. The first failure that
+ * concerns neither a message nor one of several entities ends the session: nothing more is sent, to
+ * keep the order, and the engine resends the unconfirmed messages.
  */
 final class SendSession implements AutoCloseable {
 
@@ -45,7 +46,7 @@ final class SendSession implements AutoCloseable {
   /** The waiting messages. Shared, since the task thread adds to them. */
   private final GroupedSends<Outgoing> sends = new GroupedSends<>();
 
-  private int batchesInFlight;
+  private final CallShares shares;
 
   /** The failure that ended the session, or null. Written by the session's thread. */
   private volatile @Nullable BrokerException failure;
@@ -59,6 +60,9 @@ final class SendSession implements AutoCloseable {
     this.clients = clients;
     this.failures = config.failures();
     this.lost = lost;
+    this.shares =
+        new CallShares(
+            ServiceBusSinkConfig.SEND_CONCURRENCY.of(config), config.destination().isFixed());
     String name = "babelqueue-servicebus-" + TaskSettings.name(config);
     this.thread = Executors.newSingleThreadExecutor(work -> LogContext.thread(work, name));
   }
@@ -146,12 +150,12 @@ final class SendSession implements AutoCloseable {
   }
 
   private void startBatches() {
-    while (failure == null && batchesInFlight < ServiceBusSinkConfig.SEND_CONCURRENCY.of(config)) {
-      GroupedSends<Outgoing>.Group group = sends.claim();
+    while (failure == null && shares.hasFreeCall()) {
+      GroupedSends<Outgoing>.Group group = sends.claim(shares::available);
       if (group == null) {
         return;
       }
-      batchesInFlight++;
+      shares.begin(group.destination());
       new BatchSend(
               this, entity(group.destination()), group, ServiceBusSinkConfig.BATCH_BYTES.of(config))
           .start();
@@ -161,14 +165,14 @@ final class SendSession implements AutoCloseable {
   /** Ends a batch whose messages have an outcome or were put back. */
   void done(BatchSend batch) {
     batch.group.release();
-    batchesInFlight--;
+    shares.end(batch.group.destination());
     startBatches();
   }
 
   /** Handles a failure to open the entity's link, when the batch is still empty. */
   void linkFailed(BatchSend batch, Throwable cause) {
     switch (ServiceBusFailures.undelivered(cause)) {
-      case NO_ENTITY, FORBIDDEN, DISABLED, BUSY, FULL -> failed(batch, cause);
+      case NO_ENTITY, FORBIDDEN, DISABLED, BUSY, FULL, UNAVAILABLE -> failed(batch, cause);
       case NOT_ALLOWED ->
           entityFailed(
               batch,
@@ -191,6 +195,7 @@ final class SendSession implements AutoCloseable {
       case TOO_LARGE -> reject(batch, "too_large", cause);
       case NOT_ALLOWED -> notAllowed(batch, cause);
       case INVALID -> reject(batch, "invalid_message", cause);
+      case UNAVAILABLE -> unavailable(batch, cause);
       case LOST -> end(failures.of("sending to " + batch.entity.name, cause));
     }
   }
@@ -265,6 +270,17 @@ final class SendSession implements AutoCloseable {
    */
   private void returnAll(BatchSend batch, Consumer<Send> report, String reasonOfWaiting) {
     sends.failDestination(batch.entity.name, batch.messages, report, reasonOfWaiting);
+    done(batch);
+  }
+
+  /** Handles a server error. It ends the session if the entity is fixed. */
+  private void unavailable(BatchSend batch, Throwable cause) {
+    BrokerException outage = failures.of("sending to " + batch.entity.name, cause);
+    if (config.destination().isFixed()) {
+      end(outage);
+      return;
+    }
+    sends.unavailable(batch.entity.name, batch.messages, outage);
     done(batch);
   }
 

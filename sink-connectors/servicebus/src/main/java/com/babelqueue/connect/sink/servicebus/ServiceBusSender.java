@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  * partitioned entities demand.
  *
  * <p><b>Retries.</b> A throttled batch is resent on the same connection. After a failure that
- * concerns neither a message nor its entity, the connection counts as lost. A message with an
- * unknown outcome is resent; entities with duplicate detection drop the copy by its message id.
+ * concerns neither a message nor its entity, the connection counts as lost. So it does after a
+ * timeout, since only a new connection replaces a link that is stuck. A message with an unknown
+ * outcome is resent; entities with duplicate detection drop the copy by its message id.
  *
  * <p>Called by the task thread; the broker's responses are reported on the session's thread.
  */
@@ -92,6 +94,12 @@ final class ServiceBusSender implements Sender {
       }
     }
     Objects.requireNonNull(session).add(messages);
+  }
+
+  /** Succeeds at once, since only a response from Service Bus makes an entity unavailable. */
+  @Override
+  public CompletableFuture<?> probe() {
+    return CompletableFuture.completedFuture(true);
   }
 
   @Override

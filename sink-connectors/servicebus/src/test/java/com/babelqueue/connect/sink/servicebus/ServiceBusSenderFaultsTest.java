@@ -16,8 +16,10 @@ import com.babelqueue.connect.emulator.servicebus.SendRefusal;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusServer;
 import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.sink.OutboundMessage;
+import com.babelqueue.connect.sink.RunningSink;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -135,6 +137,31 @@ class ServiceBusSenderFaultsTest extends SenderFixture {
     assertThat(kinds(again)).containsOnly(Kind.SENT);
     assertThat(bodies(take("orders", 4))).isEqualTo(Envelopes.range(0, 4));
     assertThat(losses).isEmpty();
+  }
+
+  @Test
+  void aServerErrorOfOneQueueCostsTheOthersNoConnection() throws Exception {
+    Map<String, String> settings = broker.sink(RunningSink.TEMPLATE, broker.address());
+    settings.put("servicebus.entity.allowed", "bad,good");
+    settings.put("reconnect.backoff.max.ms", "1000");
+    emulator.refuseSends(queue("bad"), SendRefusal.ofAll("amqp:internal-error"));
+    queue("good");
+
+    try (RunningSink sink =
+        new RunningSink(new ServiceBusSinkTask(), ClientTimeouts.generous(settings))) {
+      for (int i = 0; i < 5; i++) {
+        sink.add("bad", "k", Envelopes.of(i));
+        sink.add("good", "k", Envelopes.of(i));
+        sink.runUntilSent(i + 1);
+      }
+      sink.runUntil("a failure", () -> sink.metrics().getRetried() > 0);
+      emulator.refuseSends("bad", null);
+      sink.runUntilSent(10);
+
+      assertThat(sink.metrics().getConnectionsLost()).isZero();
+    }
+    assertThat(bodies(take("bad", 5))).isEqualTo(Envelopes.range(0, 5));
+    assertThat(bodies(take("good", 5))).isEqualTo(Envelopes.range(0, 5));
   }
 
   /** What was refused may never come again, when its partition went to another task. */
