@@ -12,6 +12,7 @@ import com.babelqueue.connect.broker.tls.TlsStore;
 import com.babelqueue.connect.broker.validation.PortCheck;
 import com.babelqueue.connect.config.Setting;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -254,6 +255,13 @@ public final class PulsarSettings {
       }
     }
     tryProtocol(addresses, WireProtocol.TLS);
+  }
+
+  /** Returns how long the client tries to create a producer or a consumer. */
+  public Duration operationTimeout() {
+    Object given =
+        PassThrough.CLIENT.of(config).getOrDefault("operationTimeoutMs", OPERATION_TIMEOUT_MS);
+    return Duration.ofMillis(Long.parseLong(given.toString()));
   }
 
   /**

@@ -7,6 +7,7 @@ import java.time.Clock;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Failures.</b> A {@link com.babelqueue.connect.broker.pulsar.SendRefusal} concerns one
  * message or topic. Any other failure is an outage or a misconfiguration of the whole sender. That
- * includes a confirmation that takes longer than three quarters of {@code send.timeout.ms}.
+ * includes a confirmation that takes longer than three quarters of {@code send.timeout.ms}. But
+ * with a template and at-least-once delivery, an outage concerns the topic that met it, and the
+ * engine decides.
  *
  * <p>See {@link Sender} for threads.
  */
@@ -53,6 +56,16 @@ final class PulsarSender implements Sender {
   @Override
   public void send(List<Send> sends) throws BrokerException, InterruptedException {
     Objects.requireNonNull(session).send(sends);
+  }
+
+  @Override
+  public CompletableFuture<?> probe() {
+    return Objects.requireNonNull(session).probe();
+  }
+
+  @Override
+  public void returnUnsent() {
+    Objects.requireNonNull(session).returnUnsent();
   }
 
   @Override

@@ -203,6 +203,11 @@ public final class PulsarSinkConfig extends SinkConfig {
     return PulsarProperties.FIELDS;
   }
 
+  /** Returns how long new producers may delay the messages for other topics. */
+  Duration producerWait() {
+    return settings.operationTimeout().dividedBy(4);
+  }
+
   EncryptionKeys keys() {
     return keys;
   }

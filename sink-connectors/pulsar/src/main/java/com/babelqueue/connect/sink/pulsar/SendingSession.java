@@ -7,6 +7,8 @@ import com.babelqueue.connect.broker.pulsar.PulsarTopic;
 import com.babelqueue.connect.broker.pulsar.SendRefusal;
 import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.logging.EscapingLogger;
+import com.babelqueue.connect.sink.BrokerProbe;
+import com.babelqueue.connect.sink.ParkedSends;
 import com.babelqueue.connect.sink.RecordOrigin;
 import com.babelqueue.connect.sink.Send;
 import com.babelqueue.connect.sink.SinkConfig;
@@ -14,11 +16,11 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -52,6 +54,7 @@ final class SendingSession {
   private final @Nullable PartitionIds partitions;
 
   private final TopicProducers producers;
+  private final ParkedSends parked = new ParkedSends();
   private final Consumer<BrokerException> lost;
   private final int timeoutFactor;
 
@@ -60,6 +63,9 @@ final class SendingSession {
 
   /** Set by the closing thread. */
   private volatile boolean closed;
+
+  /** The topic that was last unavailable, whose namespace a probe asks. Set by any thread. */
+  private volatile String failingTopic = "";
 
   private SendingSession(
       PulsarSinkConfig config,
@@ -119,7 +125,7 @@ final class SendingSession {
 
   /**
    * Sends messages, in order for each topic. Topics whose producers are still being created are
-   * served last.
+   * served last, or parked.
    *
    * @throws BrokerException on an outage or a misconfiguration. Once the session has failed, every
    *     call throws before sending, so that nothing overtakes the lost messages
@@ -133,7 +139,7 @@ final class SendingSession {
     Map<TopicProducer, List<Send>> byTopic = new LinkedHashMap<>();
     Map<String, String> topics = new HashMap<>();
     Map<ProducerKey, TopicProducer> used = new HashMap<>();
-    for (Send send : sends) {
+    for (Send send : parked.admit(sends)) {
       String topic = topics.computeIfAbsent(send.message().destination(), ignored -> topic(send));
       if (topic != null) {
         byTopic
@@ -143,12 +149,42 @@ final class SendingSession {
             .add(send);
       }
     }
-    List<Map.Entry<TopicProducer, List<Send>>> readyFirst = new ArrayList<>(byTopic.entrySet());
-    readyFirst.sort(
-        Map.Entry.comparingByKey(Comparator.comparing(TopicProducer::isReady).reversed()));
-    for (Map.Entry<TopicProducer, List<Send>> each : readyFirst) {
-      send(each.getKey(), each.getValue());
+    List<TopicProducer> opening = new ArrayList<>();
+    for (Map.Entry<TopicProducer, List<Send>> each : byTopic.entrySet()) {
+      if (each.getKey().isReady()) {
+        send(each.getKey(), each.getValue());
+      } else {
+        opening.add(each.getKey());
+      }
     }
+    if (!opening.isEmpty()) {
+      ParkedSends.awaitBriefly(
+          opening.stream().flatMap(producer -> producer.awaitedCreation().stream()).toList(),
+          config.producerWait());
+    }
+    for (TopicProducer producer : opening) {
+      List<Send> waiting = Objects.requireNonNull(byTopic.get(producer));
+      if (producer.failsAlone() && !producer.isReady()) {
+        producer.park(waiting, parked);
+      } else {
+        send(producer, waiting);
+      }
+    }
+  }
+
+  void returnUnsent() {
+    parked.returnUnsent();
+  }
+
+  /** Notes an unavailable topic. Callable from any thread. */
+  void failing(String topic) {
+    failingTopic = topic;
+  }
+
+  /** Starts a check that the cluster responds. */
+  CompletableFuture<?> probe() {
+    return BrokerProbe.start(
+        TaskSettings.name(config), () -> clients.reach(client, failingTopic, OPEN_LIMIT));
   }
 
   /**
@@ -173,7 +209,15 @@ final class SendingSession {
 
   private static void send(TopicProducer producer, List<Send> sends)
       throws BrokerException, InterruptedException {
-    Optional<SendRefusal> refusal = producer.awaitReady(OPEN_LIMIT);
+    Optional<SendRefusal> refusal;
+    try {
+      refusal = producer.awaitReady(OPEN_LIMIT);
+    } catch (BrokerException e) {
+      if (producer.unavailable(sends, e)) {
+        return;
+      }
+      throw e;
+    }
     if (refusal.isPresent()) {
       sends.forEach(send -> producer.refuse(send, refusal.get()));
       return;

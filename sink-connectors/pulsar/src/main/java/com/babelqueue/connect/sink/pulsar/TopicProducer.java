@@ -5,6 +5,7 @@ import com.babelqueue.connect.broker.pulsar.EncodedSchema;
 import com.babelqueue.connect.broker.pulsar.SendRefusal;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.OutboundMessage;
+import com.babelqueue.connect.sink.ParkedSends;
 import com.babelqueue.connect.sink.Send;
 import java.time.Duration;
 import java.util.List;
@@ -75,6 +76,12 @@ final class TopicProducer {
   /** Whether {@link #retire} has closed the producer. The task thread sets it before closing. */
   private volatile boolean retired;
 
+  /** The outage of this topic alone that made the producer unusable, or null. Set by any thread. */
+  private volatile @Nullable BrokerException outage;
+
+  /** Whether the next sends are parked at once, even if the producer is ready. */
+  private boolean parksNext;
+
   private TopicProducer(
       SendingSession session,
       ProducerKey key,
@@ -118,9 +125,61 @@ final class TopicProducer {
     return new TopicProducer(session, key, batched, schemas, creation);
   }
 
-  /** Whether the producer's creation has finished, successfully or not. */
+  /** Whether the producer's creation has finished, successfully or not, and sends may follow. */
   boolean isReady() {
-    return creation.isDone();
+    return creation.isDone() && !parksNext;
+  }
+
+  /** Whether the producer is yet to take its first message. */
+  boolean isOpening() {
+    return producer == null && !unusable;
+  }
+
+  /**
+   * Whether an outage or a slow creation concerns this topic alone. Not with exactly-once, where
+   * Pulsar would drop a resent record if a later one had passed it.
+   */
+  boolean failsAlone() {
+    return !session.isFixed() && !key.isNamed();
+  }
+
+  boolean metOutage() {
+    return outage != null;
+  }
+
+  /**
+   * Parks the first sends, after the topic's previous producer met an outage. The engine may have
+   * made their call before it saw that failure, and the topic is not worth a wait.
+   */
+  void parkFirstSends() {
+    parksNext = true;
+  }
+
+  /** Returns the creation if the task thread should wait briefly for it. */
+  Optional<CompletableFuture<?>> awaitedCreation() {
+    return failsAlone() && !parksNext ? Optional.of(creation) : Optional.empty();
+  }
+
+  /** Parks sends until the creation has finished. */
+  void park(List<Send> sends, ParkedSends into) {
+    parksNext = false;
+    sends.forEach(send -> into.park(send, creation));
+  }
+
+  /**
+   * Reports sends as unavailable, if a failure is an outage of this topic alone.
+   *
+   * @return false, without any report, if the failure concerns the session
+   */
+  boolean unavailable(List<Send> sends, BrokerException failure) {
+    if (!failsAlone() || !failure.isRetriable()) {
+      return false;
+    }
+    outage = failure;
+    unusable = true;
+    session.failing(topic);
+    sends.forEach(send -> send.unavailable(failure));
+    return true;
   }
 
   boolean isUnusable() {
@@ -205,6 +264,10 @@ final class TopicProducer {
       LOG.info("Skipped {} records as already sent to topic {}", skipped, topic);
     }
     flush();
+    if (metOutage()) {
+      // A message may have reached the client just after it had failed the earlier ones.
+      CompletableFuture<Void> unused = retire();
+    }
   }
 
   /** Sends a message asynchronously, or marks it for retry if an earlier message failed. */
@@ -222,7 +285,7 @@ final class TopicProducer {
       awaitPreviousBatch(send.message(), choice.schema());
     }
     if (unusable) {
-      send.retry("an earlier message of topic " + topic + " failed");
+      retry(send, "an earlier message of topic " + topic + " failed");
       return;
     }
     // Flush before and after a large message: the client's batch size counts only bodies, so large
@@ -276,7 +339,7 @@ final class TopicProducer {
    */
   private void failed(Send send, Throwable failure) {
     if (retired) {
-      send.retry("the producer of topic " + topic + " was closed");
+      retry(send, "the producer of topic " + topic + " was closed");
       return;
     }
     if (failure instanceof SchemaSerializationException) {
@@ -287,8 +350,11 @@ final class TopicProducer {
     SendRefusal refusal = SendRefusal.of(failure).orElse(null);
     boolean ofTopic = refusal == SendRefusal.DESTINATION || refusal == SendRefusal.FORBIDDEN;
     if (refusal == null || (ofTopic && session.isFixed())) {
-      unusable = true;
-      session.lost(session.clients().failures().judge("sending to " + topic, failure));
+      BrokerException judged = session.clients().failures().judge("sending to " + topic, failure);
+      if (!unavailable(List.of(send), judged)) {
+        unusable = true;
+        session.lost(judged);
+      }
     } else if (refusal == SendRefusal.QUOTA) {
       unusable = true;
       overQuota(send);
@@ -299,6 +365,16 @@ final class TopicProducer {
       unbatch(send, refusal);
     } else {
       reject(send, refusal);
+    }
+  }
+
+  /** Reports a message that shares the fate of an earlier one. */
+  private void retry(Send send, String reason) {
+    BrokerException cause = outage;
+    if (cause == null) {
+      send.retry(reason);
+    } else {
+      send.unavailable(cause);
     }
   }
 

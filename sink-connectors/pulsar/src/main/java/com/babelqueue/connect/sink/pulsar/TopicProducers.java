@@ -39,7 +39,11 @@ final class TopicProducers {
       // name.
       CompletableFuture<Void> free =
           producer == null ? CompletableFuture.completedFuture(null) : producer.retire();
+      boolean afterOutage = producer != null && producer.metOutage();
       producer = TopicProducer.begin(session, key, batched, free);
+      if (afterOutage) {
+        producer.parkFirstSends();
+      }
       producers.put(key, producer);
     }
     producer.usedAt(clock.millis());
@@ -61,7 +65,8 @@ final class TopicProducers {
       }
     }
     for (TopicProducer surplus :
-        OpenDestinations.evict(producers, OpenDestinations.LIMIT, TopicProducer::isIdle)) {
+        OpenDestinations.evict(
+            producers, OpenDestinations.LIMIT, open -> open.isIdle() && !open.isOpening())) {
       CompletableFuture<Void> unused = surplus.retire();
     }
   }

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -101,6 +102,51 @@ class TopicProducerTest {
 
     assertThat(published).isEqualTo(2_000);
     assertThat(created).isEqualTo(1_000);
+  }
+
+  @Test
+  void keepsTheSessionAndTheOrderIfOneTopicTimesOut() throws Exception {
+    SendingSession session = session();
+    response = () -> CompletableFuture.failedFuture(new PulsarClientException("no response"));
+    SendProbe failed = record(5);
+    SendProbe behind = record(6);
+    session.send(List.of(failed, behind));
+    assertThat(losses).isEmpty();
+    assertThat(List.of(kind(failed), kind(behind))).containsOnly(Kind.UNAVAILABLE);
+
+    response = () -> CompletableFuture.completedFuture(MessageId.earliest);
+    SendProbe beforeTheEngineKnew = record(7);
+    SendProbe other = SendProbe.of(TOPIC + 2, new byte[1], List.of());
+    session.send(List.of(beforeTheEngineKnew, other));
+
+    assertThat(kind(beforeTheEngineKnew)).isEqualTo(Kind.RETRY);
+    assertThat(kind(other)).isEqualTo(Kind.SENT);
+    assertThat(published).isEqualTo(2);
+    assertThat(session.probe().get(1, TimeUnit.MINUTES)).isNotNull();
+  }
+
+  @Test
+  void servesOtherTopicsWhileAProducerCannotBeCreated() throws Exception {
+    SendingSession session = session();
+    CompletableFuture<Object> created = creation;
+    CompletableFuture<Object> unanswered = new CompletableFuture<>();
+    creation = unanswered;
+    SendProbe parked = record(5);
+    session.send(List.of(parked));
+
+    creation = created;
+    SendProbe other = SendProbe.of(TOPIC + 2, new byte[1], List.of());
+    session.send(List.of(other));
+    assertThat(kind(other)).isEqualTo(Kind.SENT);
+    assertThat(parked.isDone()).isFalse();
+
+    unanswered.completeExceptionally(new PulsarClientException("no response"));
+    assertThat(kind(parked)).isEqualTo(Kind.RETRY);
+    session.send(List.of());
+    SendProbe again = record(5);
+    session.send(List.of(again));
+    assertThat(kind(again)).isEqualTo(Kind.UNAVAILABLE);
+    assertThat(losses).isEmpty();
   }
 
   static List<NativeHeader> malformedHeaders() {
