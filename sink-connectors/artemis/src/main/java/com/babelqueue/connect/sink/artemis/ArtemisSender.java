@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Credit.</b> The broker grants credit for sends, a thousand at a time by default, and stops
  * when an address (policy BLOCK) or its disk is full. A message without credit blocks {@link #send}
  * for at most {@code send.timeout.ms} times the {@link #patience} multiplier; that message and
- * later ones to its destination are then retried. Other destinations have separate credit.
+ * later ones to its destination are then retried. Other destinations have separate credit. Among
+ * several, a full address blocks for about a second, and only once.
  *
  * <p><b>Failover.</b> The configured nodes are tried in turn when connecting. The client's own
  * reconnection is not used, since it would resend its current message ahead of all unconfirmed

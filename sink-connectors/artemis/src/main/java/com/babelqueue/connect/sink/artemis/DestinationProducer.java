@@ -42,6 +42,9 @@ final class DestinationProducer {
 
   private Routes.Found found;
 
+  /** Whether the last wait for credit was in vain. */
+  private boolean starved;
+
   /**
    * The number of unconfirmed sends. The task thread increments it, and the completion thread
    * decrements it.
@@ -149,6 +152,16 @@ final class DestinationProducer {
     return same;
   }
 
+  boolean isStarved() {
+    return starved;
+  }
+
+  /** Marks a send for retry, since no credit has come. */
+  void starve(Send send) {
+    starved = true;
+    send.retry(NO_CREDIT);
+  }
+
   boolean isIdle() {
     return pending.get() == 0;
   }
@@ -157,7 +170,7 @@ final class DestinationProducer {
    * Passes a message to the client once there is credit. The client buffers it until the write
    * batch is flushed.
    *
-   * @return false if no credit came in time; the send is then marked for retry
+   * @return false, without an outcome, if no credit came in time
    * @throws JMSException if the connection has failed
    */
   boolean send(Message message, Send send) throws JMSException {
@@ -180,11 +193,12 @@ final class DestinationProducer {
           timeToLive == 0 ? 0 : timeToLive + delayMs,
           new Completion(send));
       handedOver = true;
+      starved = false;
       return true;
     } catch (JMSException e) {
       // A failure that is thrown, rather than passed to the listener, means that nothing was sent.
       if (ArtemisFailures.undelivered(e) == Undelivered.TIMED_OUT) {
-        send.retry(NO_CREDIT);
+
         return false;
       }
       throw e;

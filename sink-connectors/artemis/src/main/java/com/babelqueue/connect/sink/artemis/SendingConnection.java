@@ -59,6 +59,15 @@ final class SendingConnection {
   /** The shortest timeout in ms; zero would mean no limit. */
   private static final long MIN_TIMEOUT_MS = 1;
 
+  /** The interval in ms at which a send to one of several destinations polls for credit. */
+  private static final long CREDIT_POLL_MS = 2;
+
+  /**
+   * How long in ms such a send waits for credit once the broker has confirmed all earlier messages
+   * of its producer. A broker that is only slow still has some to confirm.
+   */
+  private static final long IDLE_CREDIT_WAIT_MS = 1_000;
+
   private final ArtemisSinkConfig config;
   private final ArtemisFailures failures;
   private final ArtemisProjection projection;
@@ -183,7 +192,11 @@ final class SendingConnection {
       List<Send> sendable =
           sends.stream().filter(send -> isSendable(config, isClassic(), send)).toList();
       attachAhead(sendable, now);
-      sendEach(sendable, now);
+      boolean several = producers.size() > 1;
+      if (several) {
+        batch.failWithoutCredit();
+      }
+      sendEach(sendable, several, now);
     } finally {
       // Flush before ending the lookups: the write batch also holds the acknowledgements of
       // management replies.
@@ -236,7 +249,13 @@ final class SendingConnection {
     }
   }
 
-  private void sendEach(List<Send> sends, long now) throws BrokerException, InterruptedException {
+  /**
+   * Sends messages in order.
+   *
+   * @param pollsCredit whether the client fails a send without credit at once, instead of waiting
+   */
+  private void sendEach(List<Send> sends, boolean pollsCredit, long now)
+      throws BrokerException, InterruptedException {
     // Later messages must not overtake one that got no credit.
     Set<String> withoutCredit = new HashSet<>();
     Map<String, String> refusals = new HashMap<>();
@@ -252,7 +271,10 @@ final class SendingConnection {
         send.refused("refused", refusals.get(message.destination()));
       } else {
         DestinationProducer producer = producer(send, refusals, now);
-        if (producer != null && !transmit(producer, send)) {
+        if (producer != null
+            && !transmit(producer, send)
+            && !(pollsCredit && transmitLater(producer, send))) {
+          producer.starve(send);
           withoutCredit.add(message.destination());
         }
       }
@@ -362,6 +384,29 @@ final class SendingConnection {
         DestinationProducer.open(connection, completions, name, found, config, failures, losses);
     producers.put(name, producer);
     return producer;
+  }
+
+  /**
+   * Polls for the credit that a message lacked, and returns whether it was sent. The wait is short
+   * for a full address, since it delays all other destinations.
+   */
+  private boolean transmitLater(DestinationProducer producer, Send send)
+      throws BrokerException, InterruptedException {
+    if (producer.isStarved()) {
+      return false;
+    }
+    long idle = 0;
+    for (long waited = 0;
+        waited < connection.getSendTimeout() && idle < IDLE_CREDIT_WAIT_MS;
+        waited += CREDIT_POLL_MS) {
+      idle = producer.isIdle() ? idle + CREDIT_POLL_MS : 0;
+      Thread.sleep(CREDIT_POLL_MS);
+      losses.check();
+      if (transmit(producer, send)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Sends a message, and returns whether there was credit. */

@@ -15,10 +15,12 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Queues, topics and full addresses of a real broker. */
 @SystemTest
@@ -192,6 +194,33 @@ class ArtemisDestinationTest extends SenderFixture {
     SendProbe later = probe(Envelopes.of(4));
     deliver(later);
     assertThat(takeBodies(1)).isEqualTo(Envelopes.range(4, 5));
+  }
+
+  /** A wait for the send timeout would outlast the test. */
+  @Test
+  @Timeout(60)
+  void doesNotWaitForTheCreditOfAFullAddressBesideOthers() throws Exception {
+    limitToOne("BLOCK");
+    String other = queue + "-other";
+    broker.createQueue(other);
+    open(Map.of("artemis.queue", "${meta.queue}", "send.timeout.ms", "3600000"));
+    List<SendProbe> full = numbered(0, 3_000);
+    List<SendProbe> healthy = toEach(Collections.nCopies(3_000, other));
+
+    deliver(toEach(List.of(other)).get(0), probe(Envelopes.of(0)));
+    sender.send(sends(full));
+    for (int retry = 0; retry < 100; retry++) {
+      sender.send(List.of(probe(Envelopes.of(0))));
+    }
+    deliver(healthy.toArray(SendProbe[]::new));
+
+    int sent = 0;
+    while (full.get(sent).outcome(LIMIT).kind() == Kind.SENT) {
+      sent++;
+    }
+    assertThat(full.get(2_999).outcome(LIMIT).kind()).isEqualTo(Kind.RETRY);
+    assertThat(broker.ready(queue)).isEqualTo(sent + 1);
+    assertThat(losses).isEmpty();
   }
 
   /** Even where credit comes back in the middle of the list. */

@@ -23,6 +23,7 @@ import org.apache.qpid.jms.provider.amqp.AmqpProvider;
 import org.apache.qpid.jms.provider.amqp.message.AmqpCodec;
 import org.apache.qpid.jms.provider.exceptions.ProviderExceptionSupport;
 import org.apache.qpid.jms.provider.exceptions.ProviderFailedException;
+import org.apache.qpid.jms.provider.exceptions.ProviderSendTimedOutException;
 import org.apache.qpid.jms.transports.Transport;
 import org.apache.qpid.proton.engine.impl.TransportImpl;
 import org.jspecify.annotations.Nullable;
@@ -112,7 +113,7 @@ final class TolerantProvider extends AmqpProvider {
   /**
    * Adds a send to the open {@link WriteBatch} if the producer is known to have link credit.
    * Otherwise the send waits for the client's thread and for credit, so a full address still blocks
-   * the caller.
+   * the caller, unless the batch is to {@link WriteBatch#failWithoutCredit}.
    */
   @Override
   public void send(JmsOutboundMessageDispatch message, AsyncResult request)
@@ -129,15 +130,32 @@ final class TolerantProvider extends AmqpProvider {
       batch.add(this, () -> transfer(producer, message));
     } else {
       batch.flush();
-      super.send(
-          message,
+      AsyncResult counted =
           new WrappedAsyncResult(request) {
             @Override
             public void onSuccess() {
               batch.setCredit(id, producer.getEndpoint().getCredit());
               super.onSuccess();
             }
-          });
+          };
+      // If the client's thread has ended, the client's own send reports that.
+      if (batch.waitsForCredit()
+          || !write(List.of(() -> sendIfCredit(producer, message, counted)))) {
+        super.send(message, counted);
+      }
+    }
+  }
+
+  private void sendIfCredit(
+      AmqpFixedProducer producer, JmsOutboundMessageDispatch message, AsyncResult request) {
+    try {
+
+      if (producer.getEndpoint().getCredit() <= 0) {
+        throw new ProviderSendTimedOutException("the producer has no credit", message.getMessage());
+      }
+      producer.send(message, request);
+    } catch (ProviderException | RuntimeException e) {
+      request.onFailure(ProviderExceptionSupport.createNonFatalOrPassthrough(e));
     }
   }
 
@@ -149,13 +167,19 @@ final class TolerantProvider extends AmqpProvider {
     }
   }
 
-  /** Runs these writes in order on the client's thread, and flushes them together. */
-  void write(List<Runnable> writes) {
+  /**
+   * Runs these writes in order on the client's thread, and flushes them together.
+   *
+   * @return false if the connection has ended
+   */
+  boolean write(List<Runnable> writes) {
     try {
       ((Executor) SCHEDULER.invoke(this)).execute(() -> writeTogether(writes));
+      return true;
     } catch (RejectedExecutionException ignored) {
       // The connection has ended. Its listener has been notified, and the client fails the pending
       // sends.
+      return false;
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("Qpid JMS failed in " + SCHEDULER.getName(), e);
     }

@@ -27,6 +27,8 @@ public final class WriteBatch {
   /** The connection for the pending {@link #writes}. */
   private @Nullable TolerantProvider provider;
 
+  private boolean waitsForCredit = true;
+
   private WriteBatch() {}
 
   /** Opens this thread's batch. Call {@link #close} in a {@code finally} block. */
@@ -49,6 +51,15 @@ public final class WriteBatch {
     if (writes.size() == MAX_WRITES) {
       flush();
     }
+  }
+
+  /** Makes this batch's later sends time out at once if their producer has no link credit. */
+  public void failWithoutCredit() {
+    waitsForCredit = false;
+  }
+
+  boolean waitsForCredit() {
+    return waitsForCredit;
   }
 
   /** Uses up one of the producer's link credits; returns false if it has no known credit. */
