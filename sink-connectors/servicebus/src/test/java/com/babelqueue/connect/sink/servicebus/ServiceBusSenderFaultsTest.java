@@ -144,6 +144,8 @@ class ServiceBusSenderFaultsTest extends SenderFixture {
     Map<String, String> settings = broker.sink(RunningSink.TEMPLATE, broker.address());
     settings.put("servicebus.entity.allowed", "bad,good");
     settings.put("reconnect.backoff.max.ms", "1000");
+    // The SDK repeats a send that meets this error until the timeout is nearly over.
+    settings.put("send.timeout.ms", "10000");
     emulator.refuseSends(queue("bad"), SendRefusal.ofAll("amqp:internal-error"));
     queue("good");
 
