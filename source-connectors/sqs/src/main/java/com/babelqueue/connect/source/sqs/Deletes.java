@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.sqs;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.LogContext;
 import com.babelqueue.connect.broker.sqs.SqsBinding;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.sqs.FailingQueues.Call;
@@ -112,7 +113,7 @@ final class Deletes {
   private void schedule(String queue) {
     long delay = failing.untilDue(queue, Call.DELETE).toNanos();
     CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS, Runnable::run)
-        .execute(() -> start(queue));
+        .execute(LogContext.carriedInto(() -> start(queue)));
   }
 
   private synchronized void start(String queue) {

@@ -5,10 +5,10 @@ import com.babelqueue.connect.broker.sqs.ResolvedQueue;
 import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.broker.sqs.SqsQueue;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class QueueLookups {
   private final SqsSourceConfig config;
   private final SqsClients clients;
+  private final Consumer<ResolvedQueue> listener;
   private final Map<String, ResolvedQueue> found = new ConcurrentHashMap<>();
   private final AtomicLong shortestLockSeconds = new AtomicLong(Long.MAX_VALUE);
 
@@ -26,7 +27,9 @@ final class QueueLookups {
    *
    * @throws BrokerException on an outage, or when a queue is missing or forbidden
    */
-  QueueLookups(SqsSourceConfig config, SqsClients clients) throws BrokerException {
+  QueueLookups(SqsSourceConfig config, SqsClients clients, Consumer<ResolvedQueue> listener)
+      throws BrokerException {
+    this.listener = listener;
     this.config = config;
     this.clients = clients;
     EachQueue.ask(config.queues(), EachQueue.QUICKLY, this::lookUp);
@@ -41,16 +44,13 @@ final class QueueLookups {
     ResolvedQueue queue = config.withTimeout(clients.resolve(parse(reference)));
     shortestLockSeconds.accumulateAndGet(queue.visibilityTimeout().toSeconds(), Math::min);
     found.put(reference, queue);
+    listener.accept(queue);
     return queue;
   }
 
   /** Returns null until the queue has been looked up. */
   @Nullable ResolvedQueue get(String reference) {
     return found.get(reference);
-  }
-
-  Collection<ResolvedQueue> all() {
-    return found.values();
   }
 
   /** The shortest visibility timeout, that of dropped queues included. */

@@ -46,7 +46,7 @@ final class SqsConnection implements FailingQueues.Task {
     this.config = config;
     this.task = task;
     this.clients = clients;
-    this.queues = new QueueLookups(config, clients);
+    this.queues = new QueueLookups(config, clients, task.lookups());
     this.background = CallPool.of(EachQueue.QUICKLY, config.threadName("retry"));
     this.failing =
         new FailingQueues(

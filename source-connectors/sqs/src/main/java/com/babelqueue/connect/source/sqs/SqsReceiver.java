@@ -12,7 +12,6 @@ import com.babelqueue.connect.source.UnreadableQueues;
 import com.babelqueue.connect.source.sqs.SqsSettlement.Failed;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +84,7 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
             new UnreadResponses(budget()),
             budget(),
             new AdaptiveTimeout(SqsSettings.MAX_TIMEOUT_MULTIPLE),
+            this::explainStandardQueues,
             this::failConnection,
             ticker);
   }
@@ -104,7 +104,6 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
     queues.failing().retain(config.queueNames());
     connection.deletes().resume(Objects.requireNonNullElse(undeleted, List.of()));
     undeleted = null;
-    explainStandardQueues(connection.queues().all());
   }
 
   @Override
@@ -123,13 +122,11 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
    * Logs once that exactly-once cannot deduplicate a deleted message that a standard queue
    * redelivers, since the stored offsets no longer list that message.
    */
-  private void explainStandardQueues(Collection<ResolvedQueue> found) {
-    for (ResolvedQueue queue : found) {
-      if (config.isExactlyOnce() && !queue.fifo() && !duplicatesExplained.getAndSet(true)) {
-        LOG.info(
-            "Queue {} is a standard queue, which on rare occasions delivers a deleted message again; that message is then in Kafka twice in spite of exactly-once. Use a FIFO queue to rule this out",
-            queue.name());
-      }
+  private void explainStandardQueues(ResolvedQueue queue) {
+    if (config.isExactlyOnce() && !queue.fifo() && !duplicatesExplained.getAndSet(true)) {
+      LOG.info(
+          "Queue {} is a standard queue, which on rare occasions delivers a deleted message again; that message is then in Kafka twice in spite of exactly-once. Use a FIFO queue to rule this out",
+          queue.name());
     }
   }
 

@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.sqs;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.retry.AdaptiveTimeout;
+import com.babelqueue.connect.broker.sqs.ResolvedQueue;
 import com.babelqueue.connect.source.UnreadableQueues;
 import com.babelqueue.connect.source.flow.ByteBudget;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.function.Supplier;
  * @param failing the queues that {@link FailingQueues} reports
  * @param timeout the timeout factor, which grows on a network that is too slow even for the
  *     smallest calls
+ * @param lookups is told of each queue that is looked up
  * @param outages makes the engine reconnect
  */
 record TaskQueues(
@@ -30,6 +32,7 @@ record TaskQueues(
     UnreadResponses unread,
     ByteBudget budget,
     AdaptiveTimeout timeout,
+    Consumer<ResolvedQueue> lookups,
     Consumer<BrokerException> outages,
     LongSupplier ticker) {
 

@@ -167,6 +167,13 @@ class SqsFaultsTest {
   @Test
   void idleConnectionsThatTheServerHasClosedAreNoOutage() throws Exception {
     List<String> queues = create("idle", 30);
+    // The lookups overlap, so each leaves an idle connection.
+    gateway.failCalls((action, queue) -> {
+      if (action.equals("GetQueueAttributes")) {
+        Await.until("all lookups are open", LIMIT, () -> gateway.connections() >= 30);
+      }
+      return null;
+    });
     open(queues, "sqs.wait.seconds", "1");
     runUntil(() -> queues.stream().allMatch(queue -> gateway.receives(queue) > 0));
 
