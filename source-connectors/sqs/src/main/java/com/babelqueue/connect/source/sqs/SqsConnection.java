@@ -28,6 +28,9 @@ final class SqsConnection implements FailingQueues.Task {
   /** The longest part of a backoff, after which a pull returns its credit and sees changes. */
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
 
+  /** With three attempts each, enough for the connections that a task has by default. */
+  private static final int MAX_PROBES = 50;
+
   private final SqsSourceConfig config;
   private final TaskQueues task;
   private final SqsClients clients;
@@ -145,23 +148,41 @@ final class SqsConnection implements FailingQueues.Task {
     failing.forget(name);
   }
 
+  /**
+   * Probes with a new client too, since the server may have dropped the idle connections unnoticed.
+   * Further probes then use those connections up, so that no queue waits out a backoff for each.
+   */
   @Override
   public boolean reachesSqs() {
     try {
-      clients.reach();
-      return true;
-    } catch (BrokerException e) {
-      return !e.isRetriable() || (!FailingQueues.isTimeout(e) && reachesSqsAnew());
-    }
-  }
-
-  /** Probes with a new client, since the server may have closed all idle connections. */
-  private boolean reachesSqsAnew() {
-    try (SqsClients fresh = config.open()) {
-      fresh.reach();
+      if (answers(clients)) {
+        return true;
+      }
+      try (SqsClients fresh = config.open()) {
+        if (!answers(fresh)) {
+          return false;
+        }
+      }
+      int probes = 0;
+      while (probes < MAX_PROBES && !answers(clients)) {
+        probes++;
+      }
       return true;
     } catch (BrokerException e) {
       return !e.isRetriable();
+    }
+  }
+
+  /** Throws if a further probe would not help: after a timeout, or a refusal. */
+  private static boolean answers(SqsClients probed) throws BrokerException {
+    try {
+      probed.reach();
+      return true;
+    } catch (BrokerException e) {
+      if (!e.isRetriable() || FailingQueues.isTimeout(e)) {
+        throw e;
+      }
+      return false;
     }
   }
 

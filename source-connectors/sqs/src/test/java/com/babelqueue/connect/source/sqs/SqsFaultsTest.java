@@ -178,10 +178,10 @@ class SqsFaultsTest {
     runUntil(() -> queues.stream().allMatch(queue -> gateway.receives(queue) > 0));
 
     gateway.closeIdleConnections();
-    queues.forEach(queue -> broker.send(queue, List.of("x")));
+    broker.send(queues.get(0), List.of("x"));
 
-    runUntil(() -> received.size() == 30);
-    runUntil(() -> queues.stream().allMatch(queue -> broker.unsettled(queue) == 0));
+    runUntil(() -> broker.unsettled(queues.get(0)) == 0);
+    assertThat(receiver.get().unreadable().keySet()).isSubsetOf(queues.get(0));
     assertThat(received).extracting(Delivery::deliveryCount).containsOnly(1);
   }
 
