@@ -18,7 +18,7 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
   /** Messages acknowledged to the broker. */
   long getSettled();
 
-  /** Settlements the broker refused or that failed; those messages are redelivered. */
+  /** Settlements that failed or that the broker refused; those messages may be redelivered. */
   long getSettlementFailures();
 
   /**

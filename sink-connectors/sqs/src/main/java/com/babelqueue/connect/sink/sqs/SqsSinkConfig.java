@@ -93,7 +93,7 @@ public final class SqsSinkConfig extends SinkConfig {
           .low(
               "Send threads",
               "How many batches a task sends in parallel. sqs.max.connections also limits this number, but not below 16. A FIFO message group is in only one batch at a"
-                  + " time. One of several queues uses at most three quarters of the threads.");
+                  + " time. If the sink sends to several queues, no queue uses more than three quarters of the threads.");
 
   public static final ConfigDef CONFIG_DEF = define();
 
