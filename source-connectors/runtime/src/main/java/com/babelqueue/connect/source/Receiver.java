@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -407,6 +408,12 @@ public interface Receiver extends AutoCloseable {
    * A message that the broker refused to settle or renew.
    *
    * @param reason the broker's response, for the log
+   * @param retry completes on any thread if the receiver acknowledges the message later after all,
+   *     so that offsets stop listing it. Until then the engine holds the message in memory
    */
-  record Unsettled(Delivery delivery, String reason) {}
+  record Unsettled(Delivery delivery, String reason, @Nullable CompletionStage<?> retry) {
+    public Unsettled(Delivery delivery, String reason) {
+      this(delivery, reason, null);
+    }
+  }
 }

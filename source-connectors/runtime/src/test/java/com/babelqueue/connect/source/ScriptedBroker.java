@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -79,6 +80,9 @@ public final class ScriptedBroker implements Receiver {
 
   /** Whether a group can be left to another task, as a Service Bus session can. */
   public boolean releasesGroups;
+
+  /** Fails acknowledgements, and is their retry; null while they work. */
+  public CompletableFuture<Void> lateAcknowledgement;
 
   /** The unsettled messages of released groups. */
   public final List<String> leftToOthers = new ArrayList<>();
@@ -322,6 +326,11 @@ public final class ScriptedBroker implements Receiver {
   public synchronized List<Unsettled> accept(List<Delivery> deliveries) throws BrokerException {
     acceptCalls++;
     whileSettling.run();
+    if (lateAcknowledgement != null) {
+      return deliveries.stream()
+          .map(one -> new Unsettled(one, "500", lateAcknowledgement))
+          .toList();
+    }
     return swallowsAcknowledgements ? List.of() : settle(deliveries, settled, null);
   }
 

@@ -6,7 +6,6 @@ import com.babelqueue.connect.broker.ParallelCalls;
 import com.babelqueue.connect.broker.sqs.internal.DirectClient;
 import com.babelqueue.connect.broker.sqs.internal.ObservedEndpoint;
 import com.babelqueue.connect.broker.sqs.internal.ResponseGate;
-import com.babelqueue.connect.broker.sqs.internal.Retries;
 import com.babelqueue.connect.broker.survey.QueueFacts;
 import com.babelqueue.connect.broker.survey.QueueFacts.State;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
@@ -25,6 +24,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.client.config.ClientOverrideConfiguration;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.http.SdkHttpClient;
@@ -454,7 +454,12 @@ public final class SqsClients implements AutoCloseable {
 
   private static ClientOverrideConfiguration.Builder calls(SqsSettings settings) {
     return ClientOverrideConfiguration.builder()
-        .retryStrategy(Retries.standard())
+        // All queues would share the circuit breaker, so one failing queue would use up the others'
+        // retries. The callers back off.
+        .retryStrategy(
+            AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                .circuitBreakerEnabled(false)
+                .build())
         .scheduledExecutorService(TIMER)
         .apiCallTimeout(settings.requestTimeout());
   }

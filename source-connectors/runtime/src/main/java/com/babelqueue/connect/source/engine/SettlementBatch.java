@@ -6,8 +6,12 @@ import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.source.Receiver.Unsettled;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,6 +120,22 @@ final class SettlementBatch {
         yield receiver.release(deliveries);
       }
     };
+  }
+
+  /** Passes on each message whose {@link Unsettled#retry} succeeds, on the retry's thread. */
+  void afterRetry(Consumer<InFlightMessage> settled) {
+    if (unsettled.isEmpty()) {
+      return;
+    }
+    Map<Delivery, InFlightMessage> byDelivery = new HashMap<>();
+    messages.forEach(message -> byDelivery.put(message.delivery(), message));
+    for (Unsettled one : unsettled) {
+      InFlightMessage message = byDelivery.get(one.delivery());
+      CompletionStage<?> retry = one.retry();
+      if (retry != null && message != null) {
+        retry.thenRun(() -> settled.accept(message));
+      }
+    }
   }
 
   /** Why the whole call failed; null if it succeeded. */

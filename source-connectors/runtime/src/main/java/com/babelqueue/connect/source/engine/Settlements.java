@@ -14,8 +14,10 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -31,9 +33,9 @@ import org.jspecify.annotations.Nullable;
  * a settle thread if the receiver allows that.
  *
  * <p>A message counts as in flight until its call has a response. A failed settlement is counted
- * and logged, never repeated: the broker redelivers the message (SET-2). A settlement for a message
- * from an earlier connection is dropped, since the delivery's handle is no longer valid. Owned by
- * the engine's thread. Each response from the broker wakes that thread.
+ * and logged, and not repeated here: the broker redelivers the message (SET-2). A settlement for a
+ * message from an earlier connection is dropped, since the delivery's handle is no longer valid.
+ * Owned by the engine's thread. Each response from the broker wakes that thread.
  */
 final class Settlements {
   /**
@@ -90,6 +92,9 @@ final class Settlements {
 
   /** The batches whose call has ended. Filled by whichever thread made the call. */
   private final BlockingQueue<SettlementBatch> completed = new LinkedBlockingQueue<>();
+
+  /** The messages whose {@link Unsettled#retry} has succeeded. Filled by any thread. */
+  private final Queue<InFlightMessage> settledLate = new ConcurrentLinkedQueue<>();
 
   /**
    * Creates an instance that uses {@code threads} only if {@link Receiver#settlementThreads()} is
@@ -304,6 +309,9 @@ final class Settlements {
    * @throws BrokerException when a call failed as a whole
    */
   boolean applyResponses() throws BrokerException {
+    for (InFlightMessage late = settledLate.poll(); late != null; late = settledLate.poll()) {
+      tracking.settled(late, true);
+    }
     boolean done = false;
     for (SettlementBatch batch = completed.poll(); batch != null; batch = completed.poll()) {
       // Ignore the late response to a call that was abandoned.
@@ -372,6 +380,7 @@ final class Settlements {
     counter(batch.kind()).add(messages.size() - (long) unsettled.size());
     if (batch.kind() == Kind.ACCEPT) {
       settled(messages, refused);
+      batch.afterRetry(settledLate::add);
     } else if (batch.kind() == Kind.REJECT) {
       rejected(messages, refused);
     }

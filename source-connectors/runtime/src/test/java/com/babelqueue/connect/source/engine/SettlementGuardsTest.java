@@ -19,6 +19,7 @@ import com.babelqueue.connect.source.watch.WatchedMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -242,6 +243,31 @@ class SettlementGuardsTest {
 
     expect();
     assertThat(walk.metrics.getRedeliveriesSkipped()).isOne();
+  }
+
+  @Test
+  void offsetsListAMessageUntilTheRetryOfItsAcknowledgementHasSucceeded() throws Exception {
+    TransactionsOfConnect kafka = new TransactionsOfConnect();
+    walk = new EngineWalk(walk.ticker, walk.broker, kafka);
+    CompletableFuture<Void> retry = new CompletableFuture<>();
+    walk.broker.lateAcknowledgement = retry;
+    writeInATransaction(kafka, FIRST);
+    walk.broker.lateAcknowledgement = null;
+    writeInATransaction(kafka, SECOND);
+    assertThat(kafka.named()).hasSize(2);
+
+    retry.complete(null);
+
+    writeInATransaction(kafka, TestEnvelopes.identified("third", 3));
+    assertThat(kafka.named()).hasSize(1);
+  }
+
+  private void writeInATransaction(TransactionsOfConnect kafka, String body) throws Exception {
+    walk.broker.send(body);
+    List<SourceRecord> records = expect(body);
+    kafka.commit(records);
+    walk.acknowledge(records);
+    walk.walk();
   }
 
   /** The queue's name, which each part of a dead letter carries, leaves no space for the body. */

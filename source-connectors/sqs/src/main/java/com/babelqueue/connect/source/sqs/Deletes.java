@@ -10,10 +10,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -128,14 +130,26 @@ final class Deletes {
   private void retry(String queue, List<Receipt> receipts) {
     int first = Math.min(SqsBinding.MAX_BATCH, receipts.size());
     try {
-      keep(calls.delete(receipts.subList(0, first)));
-      delete(receipts.subList(first, receipts.size()));
+      List<Receipt> trial = receipts.subList(0, first);
+      List<Failed> failed = calls.delete(trial);
+      keep(failed);
+      reportDeleted(trial, failed);
+      List<Receipt> others = receipts.subList(first, receipts.size());
+      reportDeleted(others, delete(others));
     } catch (BrokerException e) {
-      // The next ordinary delete reports this.
+      // The queue is read again, and its next delete reports this.
+      failing.forget(queue, Call.DELETE);
       LOG.debug("Queue {} will deliver undeleted messages again: {}", queue, e.getMessage());
     } finally {
       ended(queue);
     }
+  }
+
+  private static void reportDeleted(List<Receipt> receipts, List<Failed> failed) {
+    Set<Receipt> left = failed.stream().map(Failed::receipt).collect(Collectors.toSet());
+    receipts.stream()
+        .filter(receipt -> !left.contains(receipt))
+        .forEach(receipt -> receipt.deletedLate().complete(true));
   }
 
   private synchronized void ended(String queue) {

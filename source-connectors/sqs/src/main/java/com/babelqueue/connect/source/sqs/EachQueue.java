@@ -5,7 +5,6 @@ import com.babelqueue.connect.broker.ParallelCalls;
 import com.babelqueue.connect.broker.ParallelCalls.Question;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -71,11 +70,6 @@ final class EachQueue<T, R> {
   /** The answers; there is at least one. */
   Map<T, R> answers() {
     return answers;
-  }
-
-  /** The queues without an answer. */
-  Set<T> unanswered() {
-    return failures.keySet();
   }
 
   /** Throws the failure of a queue without an answer. */

@@ -95,20 +95,16 @@ final class FailingQueues {
       answeredSinceProbe = true;
     }
     if (hasFailed(queue, call) || shown.contains(queue)) {
-      clear(queue, call);
+      forget(queue, call);
     }
   }
 
-  private synchronized void clear(String queue, Call call) {
+  /** Forgets the failures of a queue's calls of this kind. */
+  synchronized void forget(String queue, Call call) {
     failures.remove(new Key(queue, call));
     if (!closed && Arrays.stream(Call.values()).noneMatch(any -> hasFailed(queue, any))) {
       shown.remove(queue);
     }
-  }
-
-  /** Forgets a queue that is no longer read. */
-  void forget(String queue) {
-    clear(queue, Call.RECEIVE);
   }
 
   /** Begins or prolongs a backoff. Calls that were in flight together count as one failure. */

@@ -4,6 +4,8 @@ import com.babelqueue.connect.broker.sqs.ResolvedQueue;
 import com.babelqueue.connect.source.Delivery;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message's receipt handle, and how long the message stays invisible. Times are ticker values.
@@ -25,6 +27,9 @@ final class Receipt {
    * threads.
    */
   private volatile long renewedAt;
+
+  /** Null until it is needed, which is rare; guarded by this. */
+  private @Nullable CompletableFuture<Boolean> deletedLate;
 
   /**
    * Creates the receipt of one receive.
@@ -50,6 +55,14 @@ final class Receipt {
 
   ResolvedQueue queue() {
     return queue;
+  }
+
+  /** Completes when a repeated call has deleted the message. */
+  synchronized CompletableFuture<Boolean> deletedLate() {
+    if (deletedLate == null) {
+      deletedLate = new CompletableFuture<>();
+    }
+    return deletedLate;
   }
 
   String handle() {

@@ -145,7 +145,7 @@ final class SqsConnection implements FailingQueues.Task {
   void forget(String reference, String name) {
     queues.forget(reference);
     receives.forget(name);
-    failing.forget(name);
+    failing.forget(name, Call.RECEIVE);
   }
 
   /**

@@ -9,6 +9,7 @@ import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -63,13 +64,22 @@ final class SqsQueueListing implements QueueListing {
       SourceConfig config, List<String> found, BiConsumer<String, SkipReason> skipped)
       throws BrokerException {
     Map<String, SkipReason> reasons = new ConcurrentHashMap<>();
+    Map<String, Boolean> ordinary = new HashMap<>();
     try (SqsClients clients = ((SqsSourceConfig) config).open()) {
-      EachQueue<String, Boolean> ordinary =
-          EachQueue.ask(found, EachQueue.QUICKLY, queue -> isOrdinary(clients, queue, reasons));
-      ordinary.unanswered().forEach(queue -> reasons.put(queue, SkipReason.UNAVAILABLE));
-      reasons.forEach(skipped);
-      return found.stream().filter(queue -> ordinary.answers().getOrDefault(queue, false)).toList();
+      ordinary.putAll(
+          EachQueue.ask(found, EachQueue.QUICKLY, queue -> isOrdinary(clients, queue, reasons))
+              .answers());
+    } catch (BrokerException e) {
+      // The listing has just worked, so it is no outage if all of these queues fail.
+      if (!e.isRetriable()) {
+        throw e;
+      }
     }
+    found.stream()
+        .filter(queue -> !ordinary.containsKey(queue))
+        .forEach(queue -> reasons.put(queue, SkipReason.UNAVAILABLE));
+    reasons.forEach(skipped);
+    return found.stream().filter(queue -> ordinary.getOrDefault(queue, false)).toList();
   }
 
   /** Whether a queue is not a dead-letter queue. Returns false for a missing or forbidden queue. */

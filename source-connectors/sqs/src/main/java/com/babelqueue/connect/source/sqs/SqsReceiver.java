@@ -168,7 +168,9 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
   @Override
   protected void disconnect() {
     if (undeleted == null) {
-      undeleted = connection.close(unwanted);
+      List<Receipt> left = connection.close(unwanted);
+      // After a reconnect, exactly-once lists these messages until it has skipped their redelivery.
+      undeleted = config.isExactlyOnce() ? List.of() : left;
     }
   }
 
@@ -246,15 +248,20 @@ final class SqsReceiver extends PullReceiver<SqsSourceConfig> {
         deliveries, connection.settlement().changeVisibility(Receipt.of(deliveries), seconds));
   }
 
-  private static List<Unsettled> unsettled(List<Delivery> deliveries, List<Failed> failed) {
+  private List<Unsettled> unsettled(List<Delivery> deliveries, List<Failed> failed) {
     if (failed.isEmpty()) {
       return List.of();
     }
     Map<Receipt, Delivery> byReceipt = new HashMap<>();
     deliveries.forEach(delivery -> byReceipt.put(Receipt.of(delivery), delivery));
+    // Only exactly-once waits for a retry, since that keeps the message's body in memory.
+    boolean tracked = config.isExactlyOnce();
     return failed.stream()
         .map(one ->
-            new Unsettled(Objects.requireNonNull(byReceipt.get(one.receipt())), one.reason()))
+            new Unsettled(
+                Objects.requireNonNull(byReceipt.get(one.receipt())),
+                one.reason(),
+                tracked ? one.receipt().deletedLate() : null))
         .toList();
   }
 

@@ -6,9 +6,7 @@ import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.SourceConfig;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -54,31 +52,25 @@ final class UnwantedMessages {
   }
 
   private void release(List<Delivery> deliveries, SqsSettlement calls) {
-    Set<Receipt> worn = new HashSet<>();
-    deliveries.stream().filter(this::isWorn).map(Receipt::of).forEach(worn::add);
-    long poll = SqsSourceConfig.WAIT.of(config).toSeconds();
     try {
       calls.changeVisibility(
-          Receipt.of(deliveries),
-          receipt ->
-              worn.contains(receipt)
-                  ? Math.min(poll, receipt.queue().visibilityTimeout().toSeconds())
-                  : 0);
+          Receipt.of(deliveries.stream().filter(this::hasReceivesToSpare).toList()), receipt -> 0);
     } catch (BrokerException e) {
       LOG.debug("Messages stay invisible until their timeout: {}", e.getMessage());
     }
   }
 
   /**
-   * Whether a message has used half of its receives. It then waits until the open polls have ended:
-   * when many tasks stop together, their polls could pass it round until SQS dead-letters it.
+   * Whether a message has used at most a third of its receives. Any other waits for its timeout:
+   * when many tasks stop, or one stops often, their polls could pass it round until SQS
+   * dead-letters it.
    */
-  private boolean isWorn(Delivery delivery) {
-    return isHalf(delivery, Receipt.of(delivery).queue().maxReceives())
-        || isHalf(delivery, SourceConfig.MAX_DELIVERIES.of(config));
+  private boolean hasReceivesToSpare(Delivery delivery) {
+    return isWithinAThird(delivery, Receipt.of(delivery).queue().maxReceives())
+        && isWithinAThird(delivery, SourceConfig.MAX_DELIVERIES.of(config));
   }
 
-  private static boolean isHalf(Delivery delivery, int limit) {
-    return limit > 0 && 2L * delivery.deliveryCount() >= limit;
+  private static boolean isWithinAThird(Delivery delivery, int limit) {
+    return limit == 0 || 3L * delivery.deliveryCount() <= limit;
   }
 }

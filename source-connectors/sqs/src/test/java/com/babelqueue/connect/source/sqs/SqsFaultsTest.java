@@ -10,6 +10,7 @@ import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.Receiver.Unsettled;
 import com.babelqueue.connect.testbroker.sqs.SqsGateway;
 import com.babelqueue.connect.testbroker.sqs.SqsGateway.Fault;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
@@ -124,6 +126,24 @@ class SqsFaultsTest {
   }
 
   @Test
+  void exactlyOnceLearnsOfADeleteThatSucceedsLater() throws Exception {
+    List<String> queues = create("tracked", 2);
+    fail(Fault.SERVER_ERROR, (action, queue) -> action.equals(DELETE));
+    broker.send(queues.get(0), OpenReceiver.bodies(15));
+    open(queues, "exactly.once.support", "required");
+    List<CompletableFuture<?>> retries = new ArrayList<>();
+    for (Unsettled one : receiver.get().accept(receiver.receiveAll(15))) {
+      retries.add(one.retry().toCompletableFuture());
+    }
+    assertThat(retries).hasSize(15).noneMatch(CompletableFuture::isDone);
+
+    gateway.refuseNoMore();
+
+    runUntil(() -> retries.stream().allMatch(CompletableFuture::isDone));
+    assertThat(broker.unsettled(queues.get(0))).isZero();
+  }
+
+  @Test
   void aDeleteThatAnOutageHasFailedIsRepeatedOnTheNextConnection() throws Exception {
     List<String> queues = create("outlasting", 1);
     broker.send(queues.get(0), List.of("once"));
@@ -218,6 +238,9 @@ class SqsFaultsTest {
     assertThat(new SqsQueueListing().withoutDeadLetters(config(queues), queues, skipped::put))
         .containsExactly("listed-1");
     assertThat(skipped).isEqualTo(Map.of("listed-0", SkipReason.UNAVAILABLE));
+    skipped.clear();
+    new SqsQueueListing().withoutDeadLetters(config(queues), queues.subList(0, 1), skipped::put);
+    assertThat(skipped).as("alone").isEqualTo(Map.of("listed-0", SkipReason.UNAVAILABLE));
     try (SqsDepthCheck depths = new SqsDepthCheck(config(queues))) {
       assertThat(depths.run()).containsOnlyKeys("listed-1");
     }

@@ -11,6 +11,7 @@ import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -62,16 +63,23 @@ class SqsLongPollsTest {
   void thePollsOfManyClosedReceiversDoNotPassAMessageToTheDeadLetterQueue() throws Exception {
     List<String> queues = create();
     broker.createQueue("dead");
-    broker.createQueue(queues.get(0), 600, "dead", 3);
-    for (int task = 1; task <= 4; task++) {
+    broker.createQueue(queues.get(0), 600, "dead", 5);
+    for (int task = 1; task <= 6; task++) {
       polling(config("many", queues, "sqs.wait.seconds", "10"), queues).close();
     }
+
+    AtomicInteger releases = new AtomicInteger();
+    gateway.failCalls((action, queue) -> {
+      releases.addAndGet(action.equals("ChangeMessageVisibilityBatch") ? 1 : 0);
+      return null;
+    });
 
     broker.send(queues.get(0), List.of("good"));
 
     Await.until("their threads have ended", LIMIT, () -> !hasThreads("many"));
     assertThat(broker.unsettled("dead")).isZero();
-    assertThat(broker.take(queues.get(0), 1, LIMIT)).hasSize(1);
+    assertThat(broker.unsettled(queues.get(0))).isOne();
+    assertThat(releases).hasValue(1);
   }
 
   private static boolean hasThreads(String connector) {

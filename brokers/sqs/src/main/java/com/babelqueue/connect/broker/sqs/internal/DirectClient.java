@@ -61,7 +61,8 @@ public final class DirectClient {
   public List<Message> receive(ReceiveMessageRequest request, Duration limit, ResponseGate gate) {
     ByteBuffer body =
         body(request.queueUrl(), request, new RequestBuffer(ENTRY_BYTES), DirectClient::write);
-    return calls.call(SignedCalls.RECEIVE, body, limit, gate, ResponseJson::messages);
+    return calls.call(
+        SignedCalls.RECEIVE, request.queueUrl(), body, limit, gate, ResponseJson::messages);
   }
 
   /** Sends up to ten messages. */
@@ -136,7 +137,7 @@ public final class DirectClient {
               }
               json.writeEndArray();
             });
-    return calls.call(action, body, limit, null, ResponseJson::batchResult);
+    return calls.call(action, url, body, limit, null, ResponseJson::batchResult);
   }
 
   private RequestBuffer emptyBuffer(int expectedBytes) {

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.exception.SdkClientException;
@@ -53,15 +54,12 @@ final class SignedCalls {
   /** The timeout watchdog that all connectors of the plugin share. */
   private static final CallTimeouts TIMEOUTS = new CallTimeouts();
 
-  private static final AcquireInitialTokenRequest RETRY_SCOPE =
-      AcquireInitialTokenRequest.create("sqs");
-
   private final SdkHttpClient http;
   private final ObservedEndpoint endpoint;
   private final AwsCredentialsProvider credentials;
   private final Clock clock;
   private final AwsV4HttpSigner signer = AwsV4HttpSigner.create();
-  private final RetryStrategy retries = Retries.standard();
+  private final RetryStrategy retries = AwsRetryStrategy.standardRetryStrategy();
 
   /** The latest signed receive request, kept for reuse. Written by any thread that receives. */
   private volatile @Nullable Signed lastReceive;
@@ -86,18 +84,22 @@ final class SignedCalls {
   /**
    * Makes one call, with retries.
    *
+   * @param queue the queue's URL. Each queue has its own budget of retries, so that a failing queue
+   *     does not use up the others'
    * @param body the request, from the start of its array to its limit
    * @param limit the timeout for all attempts together
    * @param gate null to read the response at once
    */
   <R> R call(
       String action,
+      String queue,
       ByteBuffer body,
       Duration limit,
       @Nullable ResponseGate gate,
       Reader<R> reader) {
     long deadline = System.nanoTime() + limit.toNanos();
-    RetryToken token = retries.acquireInitialToken(RETRY_SCOPE).token();
+    RetryToken token =
+        retries.acquireInitialToken(AcquireInitialTokenRequest.create(queue)).token();
     try {
       while (true) {
         try {
