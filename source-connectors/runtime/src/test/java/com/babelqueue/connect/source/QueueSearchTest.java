@@ -62,6 +62,20 @@ class QueueSearchTest {
   }
 
   @Test
+  void namesAMatchWhoseCheckFailsAndReadsItOnceThatWorks() {
+    listing.queues = List.of("orders-1", "orders-2");
+    listing.unavailable = "orders-2";
+    start("orders-*");
+    awaitRead("orders-1");
+    assertThat(search.unreadable()).containsOnlyKeys("orders-2");
+
+    listing.unavailable = null;
+
+    awaitRead("orders-1", "orders-2");
+    assertThat(search.unreadable()).isEmpty();
+  }
+
+  @Test
   void readsAndExcludesNamesWithCommas() {
     listing.queues =
         List.of(
@@ -431,6 +445,25 @@ class QueueSearchTest {
     assertThat(read())
         .as("an outage of the broker")
         .containsExactly("orders-a", "orders-b1", "orders-d-b");
+  }
+
+  /** Without a second probe, the queue would wait for the next listing and 15 more. */
+  @Test
+  void aMatchThatIsRecreatedJustAfterItsProbeIsReadAgainSoon() {
+    listing.queues = List.of("orders-a", "orders-b");
+    more = new String[] {"queues.refresh.ms", "3600000"};
+    start("orders-*");
+    awaitRead("orders-a", "orders-b");
+    try (LogWarnings warnings = LogWarnings.collect()) {
+      connector.unreadable = "-b";
+      search.recheck("orders-b");
+      Await.until("its probe has failed", LIMIT, () -> !warnings.lines().isEmpty());
+    }
+
+    connector.unreadable = "secret";
+
+    Await.until("it is readable", LIMIT, () -> search.unreadable().isEmpty());
+    awaitRead("orders-a", "orders-b");
   }
 
   /** A request that times out does not say whose fault that is. */

@@ -19,6 +19,9 @@ final class ScriptedListing implements QueueListing {
   /** Answers the next look only; null for nothing. */
   volatile List<String> once;
 
+  /** The queue whose check for dead letters fails. */
+  volatile String unavailable;
+
   @Override
   public String setting() {
     return "scripted.queues";
@@ -41,8 +44,14 @@ final class ScriptedListing implements QueueListing {
   @Override
   public List<String> withoutDeadLetters(
       SourceConfig config, List<String> found, BiConsumer<String, SkipReason> skipped) {
-    return QueueListing.without(
-        found, queue -> queue.endsWith("-dead") ? SkipReason.DEAD_LETTERS : null, skipped);
+    return QueueListing.without(found, this::reasonToSkip, skipped);
+  }
+
+  private SkipReason reasonToSkip(String queue) {
+    if (queue.equals(unavailable)) {
+      return SkipReason.UNAVAILABLE;
+    }
+    return queue.endsWith("-dead") ? SkipReason.DEAD_LETTERS : null;
   }
 
   @Override

@@ -16,6 +16,8 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,9 @@ public final class RabbitMqFailures {
    * means a missing queue.
    */
   private static final String NOT_FOUND = "NOT_FOUND - ";
+
+  private static final Pattern EXCLUSIVE_USE =
+      Pattern.compile("queue '(.*)' in vhost '.*' in exclusive use");
 
   private final RabbitMqSettings settings;
 
@@ -152,9 +157,15 @@ public final class RabbitMqFailures {
     return receiving("the channel was closed", signal);
   }
 
-  /** Classifies a consuming channel's failure as an outage; see {@link #withDeliveryHint}. */
+  /**
+   * Classifies a consuming channel's failure as an outage; see {@link #withDeliveryHint}. Names a
+   * queue that has an exclusive consumer, since no probe notices that, and each attempt to consume
+   * closes the other queues' channel.
+   */
   public BrokerException receiving(String doing, Throwable failure) {
-    return withDeliveryHint(inUse(doing, failure));
+    BrokerException judged = withDeliveryHint(inUse(doing, failure));
+    Matcher exclusive = EXCLUSIVE_USE.matcher(Refusal.orNone(failure).text());
+    return exclusive.find() ? judged.ofQueue(exclusive.group(1)) : judged;
   }
 
   /**

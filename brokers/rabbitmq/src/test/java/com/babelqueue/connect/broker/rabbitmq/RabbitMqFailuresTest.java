@@ -111,6 +111,16 @@ class RabbitMqFailuresTest {
         .hasMessage("cannot acknowledge: FORCED");
   }
 
+  @Test
+  void anyCallOfAConsumerBlamesAQueueInExclusiveUse() {
+    String text = "ACCESS_REFUSED - queue 'it's held' in vhost '/' in exclusive use";
+
+    BrokerException judged = byAddress.receiving("cannot acknowledge", closedChannel(403, text));
+
+    assertThat(judged.queue()).isEqualTo("it's held");
+    assertThat(judged.isRetriable()).isTrue();
+  }
+
   @ParameterizedTest
   @MethodSource("queues")
   void aRefusedQueueNamesTheSetting(int code, String text, String setting) {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -46,6 +47,9 @@ public final class QueueSearch implements AutoCloseable {
 
   /** How often a task without wildcards probes its skipped queues. */
   private static final Duration RETRY = Duration.ofSeconds(10);
+
+  /** How soon a {@link #recheck} is repeated, since it may precede the queue's recreation. */
+  private static final long RECHECK_MILLIS = 1_000;
 
   /** Connects to the broker and checks the configured queues. */
   @FunctionalInterface
@@ -92,6 +96,9 @@ public final class QueueSearch implements AutoCloseable {
   private volatile @Nullable SourceConfig found;
 
   private volatile boolean changed;
+
+  /** The matches whose check for dead letters has failed. Written by the search's thread. */
+  private volatile List<String> unavailable = List.of();
 
   // The fields below are owned by the search's thread.
   /** The wildcard matches, readable or not. */
@@ -194,7 +201,9 @@ public final class QueueSearch implements AutoCloseable {
 
   /** The queues skipped as unreadable, each with the cause. Any thread. */
   public Map<String, String> unreadable() {
-    return selection.unreadable();
+    Map<String, String> causes = new TreeMap<>(selection.unreadable());
+    unavailable.forEach(queue -> causes.putIfAbsent(queue, SkipReason.UNAVAILABLE.explanation()));
+    return causes;
   }
 
   /** The matches that are skipped on purpose. Any thread. */
@@ -212,6 +221,7 @@ public final class QueueSearch implements AutoCloseable {
   private void run() {
     try {
       while (!closed) {
+        boolean rechecks = !suspects.isEmpty();
         BrokerException unlisted = patterns.any() ? failureOf(this::refreshMatches) : null;
         BrokerException unprobed = failureOf(this::select);
         // Without wildcards, the engine always connects and itself reports any broker-wide failure.
@@ -223,7 +233,8 @@ public final class QueueSearch implements AutoCloseable {
           metrics.connected(!outage.isOn());
         }
         Duration interval = patterns.any() ? QueueListing.REFRESH.of(config) : RETRY;
-        if (!refusals.tryAcquire(interval.toMillis(), TimeUnit.MILLISECONDS)) {
+        long millis = Math.min(interval.toMillis(), rechecks ? RECHECK_MILLIS : Long.MAX_VALUE);
+        if (!refusals.tryAcquire(millis, TimeUnit.MILLISECONDS)) {
           selection.nextRound();
         }
         refusals.drainPermits();
@@ -314,6 +325,10 @@ public final class QueueSearch implements AutoCloseable {
       matches.removeIf(gone);
     }
     checked.keySet().removeIf(gone);
+    unavailable =
+        checked.keySet().stream()
+            .filter(queue -> checked.get(queue) == SkipReason.UNAVAILABLE)
+            .toList();
     checked.forEach(reasons::putIfAbsent);
     reportSkipped(reasons);
   }

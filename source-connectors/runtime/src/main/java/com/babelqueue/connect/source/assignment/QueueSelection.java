@@ -38,6 +38,9 @@ final class QueueSelection {
   /** The refresh interval ({@link #round}) from which each unreadable queue is tried again. */
   private final Map<String, Long> retryAt = new HashMap<>();
 
+  /** The refresh interval in which each unreadable queue stopped being read, if it ever was. */
+  private final Map<String, Long> lostAt = new HashMap<>();
+
   /** The queues being read: named ones until they fail, and matches once a probe has succeeded. */
   private final Set<String> readable;
 
@@ -117,20 +120,29 @@ final class QueueSelection {
       // fatal.after.ms.
       failures.keySet().removeAll(readable);
     }
+    failures.keySet().stream().filter(this::reads).forEach(queue -> lostAt.put(queue, round));
     readable.removeAll(failures.keySet());
     failures.forEach((queue, cause) -> retryAt.put(queue, round + roundsToSkip(queue, cause)));
     unreadable.addAll(failures);
   }
 
-  private int roundsToSkip(String queue, BrokerException failure) {
+  private long roundsToSkip(String queue, BrokerException failure) {
     if (failure.queue() != null) {
       return failure.isRetriable() ? BLAMED_SKIP_ROUNDS / 2 : BLAMED_SKIP_ROUNDS;
     }
-    return failure.isRetriable() || named.contains(queue) ? 0 : REFUSED_MATCH_SKIP_ROUNDS;
+    if (failure.isRetriable() || named.contains(queue)) {
+      return 0;
+    }
+    // A queue that was being read may only be recreated, so its wait doubles from nothing.
+    Long lost = lostAt.get(queue);
+    return lost == null
+        ? REFUSED_MATCH_SKIP_ROUNDS
+        : Math.min(round - lost, REFUSED_MATCH_SKIP_ROUNDS);
   }
 
   private void forget(String queue) {
     retryAt.remove(queue);
+    lostAt.remove(queue);
     unreadable.remove(queue);
   }
 }
