@@ -29,6 +29,11 @@ public interface Send {
    */
   void retry(String reason);
 
+  /** Works like {@link #retry}, for a resend that costs no request and so needs no long backoff. */
+  default void retrySoon(String reason) {
+    retry(reason);
+  }
+
   /**
    * Reports that a call for one of several destinations failed with a server error, a timeout or a
    * broken connection, so that the message may or may not have arrived. The destination backs off

@@ -222,6 +222,18 @@ class UnavailableDestinationsTest {
   }
 
   @Test
+  void resumesSoonAfterALongWaitForCredit() {
+    walk.sender.reaction = send -> send.retrySoon("no credit");
+    put("full");
+    run(40);
+
+    walk.sender.reaction = walk.sender::confirm;
+    run(1);
+
+    assertThat(arrived("full")).hasSize(1);
+  }
+
+  @Test
   void passesASilentDestinationAfterALostConnection() {
     silent.add("mute");
     put("mute", "mute");

@@ -159,7 +159,7 @@ final class DestinationProducer {
   /** Marks a send for retry, since no credit has come. */
   void starve(Send send) {
     starved = true;
-    send.retry(NO_CREDIT);
+    send.retrySoon(NO_CREDIT);
   }
 
   boolean isIdle() {

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the task thread; outcomes are reported on the client's threads.
  */
 final class TopicProducer {
+  /** Below the ten send timeouts after which the engine gives up on any confirmation. */
+  private static final int MAX_TIMEOUT_FACTOR = 8;
+
   /** The reason code for a record that names an unusable topic. The engine uses the same code. */
   static final String DESTINATION = "destination";
 
@@ -79,6 +82,9 @@ final class TopicProducer {
   /** The outage of this topic alone that made the producer unusable, or null. Set by any thread. */
   private volatile @Nullable BrokerException outage;
 
+  /** The multiplier of the session's send timeout. */
+  private final int timeoutFactor;
+
   /** Whether the next sends are parked at once, even if the producer is ready. */
   private boolean parksNext;
 
@@ -86,6 +92,7 @@ final class TopicProducer {
       SendingSession session,
       ProducerKey key,
       boolean batched,
+      int timeoutFactor,
       TopicSchemas schemas,
       CompletableFuture<Producer<byte[]>> creation) {
     this.schemas = schemas;
@@ -93,6 +100,7 @@ final class TopicProducer {
     this.key = key;
     this.topic = key.topic();
     this.batched = batched;
+    this.timeoutFactor = timeoutFactor;
     this.creation = creation;
   }
 
@@ -100,10 +108,15 @@ final class TopicProducer {
    * Starts creating a producer. Unless topics may be created, it first checks that the topic
    * exists, since the cluster may otherwise auto-create it.
    *
+   * @param timeoutFactor the multiplier of the session's send timeout
    * @param free completes when the producer's name is no longer in use
    */
   static TopicProducer begin(
-      SendingSession session, ProducerKey key, boolean batched, CompletableFuture<Void> free) {
+      SendingSession session,
+      ProducerKey key,
+      boolean batched,
+      int timeoutFactor,
+      CompletableFuture<Void> free) {
     CompletableFuture<List<String>> found =
         PulsarSinkConfig.TOPIC_CREATE.of(session.config())
             ? CompletableFuture.completedFuture(List.of())
@@ -120,9 +133,9 @@ final class TopicProducer {
                         key,
                         schemas.ofProducer(),
                         batched,
-                        session.timeoutFactor())
+                        session.timeoutFactor() * timeoutFactor)
                     .createAsync());
-    return new TopicProducer(session, key, batched, schemas, creation);
+    return new TopicProducer(session, key, batched, timeoutFactor, schemas, creation);
   }
 
   /** Whether the producer's creation has finished, successfully or not, and sends may follow. */
@@ -141,6 +154,14 @@ final class TopicProducer {
    */
   boolean failsAlone() {
     return !session.isFixed() && !key.isNamed();
+  }
+
+  /**
+   * Returns the timeout factor for the topic's next producer. It doubles after an outage, since a
+   * slow topic stores a message that timed out, and would otherwise get it again for ever.
+   */
+  int nextTimeoutFactor() {
+    return metOutage() ? Math.min(MAX_TIMEOUT_FACTOR, 2 * timeoutFactor) : 1;
   }
 
   boolean metOutage() {

@@ -40,7 +40,8 @@ final class TopicProducers {
       CompletableFuture<Void> free =
           producer == null ? CompletableFuture.completedFuture(null) : producer.retire();
       boolean afterOutage = producer != null && producer.metOutage();
-      producer = TopicProducer.begin(session, key, batched, free);
+      int timeoutFactor = producer == null ? 1 : producer.nextTimeoutFactor();
+      producer = TopicProducer.begin(session, key, batched, timeoutFactor, free);
       if (afterOutage) {
         producer.parkFirstSends();
       }

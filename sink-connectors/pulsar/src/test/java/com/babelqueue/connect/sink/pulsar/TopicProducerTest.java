@@ -60,6 +60,8 @@ class TopicProducerTest {
 
   private final List<Long> sequenceIds = new ArrayList<>();
   private int published;
+  private final List<Integer> sendTimeouts = new ArrayList<>();
+  private int timeoutFactor;
   private int created;
 
   /** How the cluster responds to each message. */
@@ -123,6 +125,19 @@ class TopicProducerTest {
     assertThat(kind(other)).isEqualTo(Kind.SENT);
     assertThat(published).isEqualTo(2);
     assertThat(session.probe().get(1, TimeUnit.MINUTES)).isNotNull();
+  }
+
+  @Test
+  void doublesTheTimeoutOfATopicThatKeepsTimingOut() throws Exception {
+    timeoutFactor = 1;
+    SendingSession session = session();
+    response = () -> CompletableFuture.failedFuture(new PulsarClientException("no response"));
+
+    for (int call = 0; call < 20 && sendTimeouts.size() < 5; call++) {
+      session.send(List.of(record(5)));
+    }
+
+    assertThat(sendTimeouts).containsExactly(22_500, 45_000, 90_000, 180_000, 180_000);
   }
 
   @Test
@@ -367,7 +382,7 @@ class TopicProducerTest {
   }
 
   private TopicProducer begin(ProducerKey key, boolean batched) throws Exception {
-    return TopicProducer.begin(session(), key, batched, CompletableFuture.completedFuture(null));
+    return TopicProducer.begin(session(), key, batched, 1, CompletableFuture.completedFuture(null));
   }
 
   private SendingSession session() throws Exception {
@@ -394,7 +409,7 @@ class TopicProducerTest {
             null,
             Clock.systemUTC(),
             lost,
-            0);
+            timeoutFactor);
     return (SendingSession) session;
   }
 
@@ -411,6 +426,10 @@ class TopicProducerTest {
                 yield creation;
               }
               case "flushAsync", "closeAsync" -> CompletableFuture.completedFuture(null);
+              case "sendTimeout" -> {
+                sendTimeouts.add((Integer) arguments[0]);
+                yield proxy;
+              }
               case "getLastSequenceId" -> STORED;
               case "sequenceId" -> {
                 sequenceIds.add((Long) arguments[0]);

@@ -25,6 +25,9 @@ final class DestinationQueue {
    */
   static final long SILENCE = Duration.ofSeconds(2).toNanos();
 
+  /** The longest wait in ns for a resend that costs no request. */
+  private static final long SHORT_BACKOFF = Duration.ofMillis(250).toNanos();
+
   final String name;
   final DestinationHistory history;
 
@@ -216,6 +219,13 @@ final class DestinationQueue {
   void endBackoff(long now) {
     heldUntil = now;
     backoff.reset();
+  }
+
+  /** Lets the current backoff last no longer than {@link #SHORT_BACKOFF}. */
+  void shortenBackoff(long now) {
+    if (heldUntil - now > SHORT_BACKOFF) {
+      heldUntil = now + SHORT_BACKOFF;
+    }
   }
 
   /** Resumes sending at once, after the failed message has gone to a retry or dead-letter topic. */

@@ -231,6 +231,14 @@ final class DestinationQueues {
     return queue;
   }
 
+  /** See {@link DestinationQueue#shortenBackoff}. */
+  void shortenBackoff(PendingMessage pending) {
+    DestinationQueue queue = queues.get(pending.message.queue());
+    if (queue != null) {
+      queue.shortenBackoff(ticker.getAsLong());
+    }
+  }
+
   /** Ends a destination's backoff, and returns how many messages wait for it. */
   int endBackoff(String name) {
     DestinationQueue queue = queues.get(name);

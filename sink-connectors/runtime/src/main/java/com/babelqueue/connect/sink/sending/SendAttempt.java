@@ -71,6 +71,11 @@ final class SendAttempt implements Send {
   }
 
   @Override
+  public void retrySoon(String reason) {
+    report(() -> pipeline.retrySoon(this, reason));
+  }
+
+  @Override
   public void unavailable(BrokerException failure) {
     report(() -> pipeline.unavailable(this, failure));
   }

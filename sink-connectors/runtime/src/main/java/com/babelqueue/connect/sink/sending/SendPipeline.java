@@ -349,6 +349,11 @@ public final class SendPipeline {
     }
   }
 
+  void retrySoon(SendAttempt attempt, String reason) {
+    retry(attempt, reason);
+    queues.shortenBackoff(attempt.pending);
+  }
+
   /**
    * Applies a failure without a response from the destination.
    *

@@ -191,8 +191,8 @@ final class UnavailableDestinations {
   }
 
   /**
-   * Reports a destination that does not respond while others do, since its call may take long to
-   * fail.
+   * Reports a destination that does not respond while others accept messages, since its call may
+   * take long to fail.
    *
    * @param silent the oldest attempt if it has been in flight for long, or null
    */
@@ -200,6 +200,7 @@ final class UnavailableDestinations {
     if (silent != null
         && silent.number < respondedAfter
         && failing.isEmpty()
+        && queues.acceptedWithin(DestinationQueue.SILENCE, now)
         && !queues.history(silent.pending).acceptedWithin(DestinationQueue.SILENCE, now)
         && queues.areSeveral()) {
       metrics.obstacle("destination " + silent.pending.message.queue() + " does not respond");

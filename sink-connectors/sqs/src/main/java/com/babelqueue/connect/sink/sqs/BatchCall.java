@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
@@ -36,9 +37,18 @@ final class BatchCall {
           "AWS.SimpleQueueService.BatchRequestTooLong", "too_large",
           "InvalidMessageContents", "illegal_characters");
 
+  /** The bytes from which a call can time out because the link is slow. */
+  private static final int LARGE = 32 * 1024;
+
   private final SqsClients clients;
   private final Destinations destinations;
   private final Duration limit;
+
+  /**
+   * The multiplier of the limit for each queue whose last large call timed out. SQS may have stored
+   * those messages, and over a slow link it would otherwise get them again for ever.
+   */
+  private final Map<String, Integer> timeoutFactors = new ConcurrentHashMap<>();
 
   /**
    * @param limit the timeout of a call
@@ -99,7 +109,18 @@ final class BatchCall {
       BatchEntry entry = batch.get(i);
       entries.add(new SendEntry(entry.request().id(Integer.toString(i)).build(), entry.body()));
     }
-    return clients.direct().send(queue.url(), entries, limit);
+    if (batch.stream().mapToInt(BatchEntry::bytes).sum() < LARGE) {
+      return clients.direct().send(queue.url(), entries, limit);
+    }
+    int factor = timeoutFactors.getOrDefault(queue.url(), 1);
+    try {
+      BatchResult result = clients.direct().send(queue.url(), entries, limit.multipliedBy(factor));
+      timeoutFactors.remove(queue.url());
+      return result;
+    } catch (ApiCallTimeoutException e) {
+      timeoutFactors.put(queue.url(), Math.min(SqsSettings.MAX_TIMEOUT_MULTIPLE, 2 * factor));
+      throw e;
+    }
   }
 
   /**

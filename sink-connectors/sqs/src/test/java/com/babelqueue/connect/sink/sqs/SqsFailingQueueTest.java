@@ -9,6 +9,7 @@ import com.babelqueue.connect.sink.RunningSink;
 import com.babelqueue.connect.testbroker.sqs.SqsGateway;
 import com.babelqueue.connect.testbroker.sqs.SqsGateway.Fault;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -77,6 +78,19 @@ class SqsFailingQueueTest {
     assertThat(sink.metrics().getConnectionsLost()).isZero();
     assertThat(take("bad.fifo", 20)).isEqualTo(numbers(20));
     assertThat(take("good.fifo", 20)).isEqualTo(numbers(20));
+  }
+
+  @Test
+  void waitsLongerForALargeMessageThatKeepsTimingOutBesideABusyQueue() {
+    open(List.of("far", "near"), "send.timeout.ms", "2000", "sqs.request.timeout.ms", "1000");
+    gateway.answerLate("large", Duration.ofMillis(1_800));
+    sink.add("far", "k", "large".repeat(10_000));
+
+    for (int added = 1; sink.metrics().getSent() < added; added++) {
+      sink.add("near", "k", "x");
+      sink.runUntilSent(added);
+      assertThat(broker.unsettled("far")).as("its copies").isLessThan(5);
+    }
   }
 
   /** Small messages would take all threads, and large ones all of the link. */
