@@ -23,14 +23,18 @@ public final class Envelope {
   private final @Nullable Refusal refusal;
 
   Envelope(EnvelopeReading reading, int maxDepth) {
-    this(reading, maxDepth, false);
+    this(reading, maxDepth, false, false);
   }
 
-  Envelope(EnvelopeReading reading, int maxDepth, boolean lenient) {
+  Envelope(EnvelopeReading reading, int maxDepth, boolean lenient, boolean needsUnicode) {
     this.reading = reading;
     this.maxDepth = maxDepth;
     Refusal found = reading.refusal();
-    this.refusal = lenient && found != null && decodes() ? null : found;
+    if (found != null && !(lenient && decodes())) {
+      this.refusal = found;
+    } else {
+      this.refusal = needsUnicode && reading.unpairedSurrogate ? Refusal.UNPAIRED_SURROGATE : null;
+    }
   }
 
   /** Whether a consumer may handle this message (A1 to A6). */
@@ -40,10 +44,15 @@ public final class Envelope {
 
   /**
    * Whether a BabelQueue SDK's consumer would pass this message to a handler. SDKs check less than
-   * {@link #isAcceptable} does (ACC-4).
+   * {@link #isAcceptable} does (ACC-4). Unpaired surrogates are allowed, as in older SDKs.
    */
   public boolean decodes() {
     return reading.identity() != null && EnvelopeTypes.match(reading.body, maxDepth);
+  }
+
+  /** Whether a string or member name has an escape for an unpaired surrogate (ACC-6). */
+  public boolean hasUnpairedSurrogate() {
+    return reading.unpairedSurrogate;
   }
 
   /** Why the envelope is not acceptable; null when it is. */

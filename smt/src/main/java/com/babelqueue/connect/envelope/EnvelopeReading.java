@@ -41,6 +41,7 @@ final class EnvelopeReading {
   long createdAt = ABSENT;
   int attempts;
   boolean deadLettered;
+  boolean unpairedSurrogate;
   int dataStart = ABSENT;
   int dataEnd = ABSENT;
 
@@ -75,6 +76,7 @@ final class EnvelopeReading {
       reader.finishValue();
     }
     reader.finish();
+    unpairedSurrogate = reader.unpairedSurrogate;
     return root == JsonType.OBJECT ? null : Refusal.NOT_AN_OBJECT;
   }
 

@@ -18,6 +18,7 @@ public final class EnvelopeScanner {
   private final int maxDepth;
   private final boolean emptyListAsData;
   private final boolean lenient;
+  private final boolean needsUnicode;
 
   /** A scanner that accepts 512 levels and refuses a list as {@code data}. */
   public EnvelopeScanner() {
@@ -33,10 +34,11 @@ public final class EnvelopeScanner {
    *     producers wrote it (A4)
    */
   public EnvelopeScanner(int maxDepth, boolean emptyListAsData) {
-    this(maxDepth, emptyListAsData, false);
+    this(maxDepth, emptyListAsData, false, false);
   }
 
-  private EnvelopeScanner(int maxDepth, boolean emptyListAsData, boolean lenient) {
+  private EnvelopeScanner(
+      int maxDepth, boolean emptyListAsData, boolean lenient, boolean needsUnicode) {
     if (maxDepth < 2) {
       throw new IllegalArgumentException(
           "internal error: maxDepth must be at least 2: " + maxDepth);
@@ -44,6 +46,7 @@ public final class EnvelopeScanner {
     this.maxDepth = maxDepth;
     this.emptyListAsData = emptyListAsData;
     this.lenient = lenient;
+    this.needsUnicode = needsUnicode;
   }
 
   /**
@@ -51,7 +54,12 @@ public final class EnvelopeScanner {
    * handler (ACC-4).
    */
   public EnvelopeScanner lenient() {
-    return new EnvelopeScanner(maxDepth, emptyListAsData, true);
+    return new EnvelopeScanner(maxDepth, emptyListAsData, true, needsUnicode);
+  }
+
+  /** Returns a scanner that refuses an unpaired surrogate, as the current SDKs do (ACC-6). */
+  public EnvelopeScanner refusingUnpairedSurrogates() {
+    return new EnvelopeScanner(maxDepth, emptyListAsData, lenient, true);
   }
 
   /**
@@ -69,7 +77,7 @@ public final class EnvelopeScanner {
       broken = Refusal.INVALID_UTF8;
     }
     return broken == null
-        ? new Envelope(reading, maxDepth, lenient)
+        ? new Envelope(reading, maxDepth, lenient, needsUnicode)
         : new Envelope(new EnvelopeReading(body, broken), maxDepth);
   }
 

@@ -23,7 +23,7 @@ public final class EnvelopeWriter {
   /** The default of {@code meta.lang} (META-3). */
   public static final String LANG = "java";
 
-  /** The only {@code meta.lang} values that a producer may write (META-1). */
+  /** The {@code meta.lang} values of BabelQueue's own SDKs (META-1). */
   public static final Set<String> LANGS =
       Collections.unmodifiableSet(
           new LinkedHashSet<>(List.of("php", "go", "python", LANG, "dotnet", "node")));
@@ -84,6 +84,7 @@ public final class EnvelopeWriter {
     private final String urn;
     private final Map<String, Object> extraMeta = new LinkedHashMap<>();
     private String data = "{}";
+    private boolean unpairedInData;
     private String queue = DEFAULT_QUEUE;
     private @Nullable String traceId;
     private @Nullable String id;
@@ -100,12 +101,23 @@ public final class EnvelopeWriter {
      * @throws IllegalArgumentException if it is not one JSON object in UTF-8
      */
     public Draft rawData(byte[] json) {
-      Refusal refusal = DATA_SCANNER.scan(json).refusal();
+      Envelope scanned = DATA_SCANNER.scan(json);
+      Refusal refusal = scanned.refusal();
       if (refusal != null && refusal.compareTo(Refusal.NOT_AN_OBJECT) <= 0) {
         throw new IllegalArgumentException("data: " + refusal.description());
       }
       data = new String(json, StandardCharsets.UTF_8);
+      unpairedInData = scanned.hasUnpairedSurrogate();
       return this;
+    }
+
+    /** Whether the payload, the URN, the queue or an id has an unpaired surrogate (ACC-6). */
+    public boolean hasUnpairedSurrogate() {
+      return unpairedInData
+          || !JsonText.isWhole(urn)
+          || !JsonText.isWhole(queue)
+          || (id != null && !JsonText.isWhole(id))
+          || (traceId != null && !JsonText.isWhole(traceId));
     }
 
     /** Sets {@code meta.queue}; null or blank means {@value #DEFAULT_QUEUE}. */

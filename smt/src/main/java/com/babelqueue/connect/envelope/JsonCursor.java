@@ -15,6 +15,12 @@ class JsonCursor {
   /** Whether the last string skipped has an escape sequence. */
   boolean escaped;
 
+  /** Whether any string skipped so far has an escape for an unpaired surrogate. */
+  boolean unpairedSurrogate;
+
+  /** Offset after the last escape for a high surrogate and the low one that completes it. */
+  private int pairEnd;
+
   JsonCursor(byte[] json) {
     this.json = json;
   }
@@ -56,10 +62,31 @@ class JsonCursor {
             throw malformed();
           }
         }
+        if ((json[i + 1] | ' ') == 'd' && json[i + 2] >= '8') {
+          checkSurrogate(i + 5);
+        }
         return i + 5;
       }
       default -> throw malformed();
     }
+  }
+
+  /** Checks that the surrogate whose escape ends at this offset is one of a pair. */
+  private void checkSurrogate(int end) {
+    if (end == pairEnd) {
+      return;
+    }
+    pairEnd = end + 6;
+    unpairedSurrogate |=
+        isLowSurrogate(end - 6)
+            || pairEnd > json.length
+            || json[end] != '\\'
+            || json[end + 1] != 'u'
+            || !isLowSurrogate(end);
+  }
+
+  private boolean isLowSurrogate(int escape) {
+    return (json[escape + 2] | ' ') == 'd' && (json[escape + 3] | ' ') >= 'c';
   }
 
   final JsonType skipLiteral(String word, JsonType meaning) throws BrokenJson {

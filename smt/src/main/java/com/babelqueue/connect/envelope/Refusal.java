@@ -32,7 +32,9 @@ public enum Refusal {
   /** {@code trace_id} is absent, blank or not text (A5). */
   MISSING_TRACE_ID("trace_id is missing or blank"),
   /** {@code attempts} is present, and neither null nor an integer (A6). */
-  INVALID_ATTEMPTS("attempts is not an integer");
+  INVALID_ATTEMPTS("attempts is not an integer"),
+  /** A string or member name has an unpaired surrogate. Only some readers refuse that (ACC-6). */
+  UNPAIRED_SURROGATE("a string has an unpaired surrogate, which is not valid Unicode");
 
   private final String code;
   private final String description;

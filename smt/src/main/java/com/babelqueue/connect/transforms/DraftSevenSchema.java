@@ -52,7 +52,7 @@ final class DraftSevenSchema {
   /**
    * Returns the schema of an envelope as a producer must write it (ENV-1, META-1, DL-1). It is
    * stricter than what consumers accept: it requires {@code job}, all five meta keys, a UUID as
-   * {@code trace_id} and {@code meta.id}, and a known {@code meta.lang}.
+   * {@code trace_id} and {@code meta.id}, and a lower-case {@code meta.lang}.
    */
   static DraftSevenSchema producerEnvelope() {
     try (InputStream in = DraftSevenSchema.class.getResourceAsStream(PRODUCER)) {

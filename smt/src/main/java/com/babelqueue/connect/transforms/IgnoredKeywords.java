@@ -2,6 +2,7 @@ package com.babelqueue.connect.transforms;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,69 +15,62 @@ final class IgnoredKeywords {
   /** The schema keyword that marks a field as encrypted between producer and consumer (PSC-7). */
   static final String SENSITIVE = "x-gdpr-sensitive";
 
-  /**
-   * The keywords that are ignored without a warning. They constrain no value by themselves; {@code
-   * definitions} takes effect only through a {@code $ref}, which gets its own warning.
-   */
+  /** The annotations, which get no warning. Neither does a keyword that begins with x-. */
   private static final Set<String> SILENT =
-      Set.of(
-          "$schema",
-          "$id",
-          "$comment",
-          "title",
-          "description",
-          "default",
-          "examples",
-          "readOnly",
-          "writeOnly",
-          "definitions",
-          SENSITIVE);
+      Set.of("$schema", "$id", "$comment", "title", "description", "default", "examples");
 
-  private static final Set<String> ALWAYS = Set.of("const", "enum");
+  private static final Set<String> ALWAYS = Set.of("const", "enum", "type");
 
-  private static final Map<String, Set<String>> BY_TYPE =
+  /** The other keywords of the contract, and the types with which each is enforced. */
+  private static final Map<String, Set<String>> TYPES =
       Map.of(
-          "object", Set.of("required", "properties", "additionalProperties"),
-          "array", Set.of("items"),
-          "string", Set.of("minLength"),
-          "integer", Set.of("minimum"),
-          "number", Set.of("minimum"));
+          "required", Set.of("object"),
+          "properties", Set.of("object"),
+          "additionalProperties", Set.of("object"),
+          "items", Set.of("array"),
+          "minLength", Set.of("string"),
+          "maxLength", Set.of("string"),
+          "minimum", Set.of("integer", "number"));
 
-  private final List<String> found = new ArrayList<>();
+  private final List<String> unsupported = new ArrayList<>();
+  private final List<String> ineffective = new ArrayList<>();
 
-  private IgnoredKeywords() {}
+  IgnoredKeywords(JsonNode schema) {
+    collect(schema, "");
+  }
 
-  /**
-   * Returns each ignored keyword with its position, such as {@code pattern at /properties/name}.
-   */
-  static List<String> of(JsonNode schema) {
-    IgnoredKeywords ignored = new IgnoredKeywords();
-    ignored.collect(schema, "");
-    return ignored.found;
+  /** Returns the keywords outside the contract, such as {@code pattern at /properties/name}. */
+  List<String> unsupported() {
+    return unsupported;
+  }
+
+  /** Returns the contract's keywords that lack their type, or whose form is not enforced. */
+  List<String> ineffective() {
+    return ineffective;
   }
 
   private void collect(JsonNode schema, String at) {
-    String type = schema.path("type").asText();
-    Set<String> counting = BY_TYPE.getOrDefault(type, Set.of());
     for (Map.Entry<String, JsonNode> keyword : schema.properties()) {
       String name = keyword.getKey();
-      JsonNode value = keyword.getValue();
-      boolean counts =
-          ALWAYS.contains(name)
-              || (counting.contains(name) && isRead(name, value))
-              || (name.equals("type") && value.isTextual());
-      if (!counts && !SILENT.contains(name)) {
-        found.add(name + " at " + (at.isEmpty() ? "the root" : at));
+      String place = name + " at " + (at.isEmpty() ? "the root" : at);
+      Set<String> types = TYPES.get(name);
+      if (types == null) {
+        if (!ALWAYS.contains(name) && !SILENT.contains(name) && !name.startsWith("x-")) {
+          unsupported.add(place);
+        }
+      } else if (Collections.disjoint(types, PayloadSchema.typeNames(schema))
+          || !isRead(name, keyword.getValue())) {
+        ineffective.add(place);
       }
     }
-    if (counting.contains("properties")) {
-      schema
-          .path("properties")
-          .properties()
-          .forEach(entry -> collect(entry.getValue(), at + "/properties/" + entry.getKey()));
+    for (Map.Entry<String, JsonNode> property : schema.path("properties").properties()) {
+      collect(
+          property.getValue(), at + "/properties" + SchemaViolation.pointerTo(property.getKey()));
     }
-    if (counting.contains("items") && schema.path("items").isObject()) {
-      collect(schema.get("items"), at + "/items");
+    for (String name : List.of("items", "additionalProperties")) {
+      if (schema.path(name).isObject()) {
+        collect(schema.get(name), at + "/" + name);
+      }
     }
   }
 

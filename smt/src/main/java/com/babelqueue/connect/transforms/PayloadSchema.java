@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -14,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * One URN's payload schema, limited to exactly the part of draft-07 that the contract defines
  * (PSC-1 to PSC-4, PSC-6). Immutable.
  *
- * <p>It applies {@code const}, {@code enum} and a single {@code type}; with {@code object} also
- * {@code required}, {@code properties} and {@code additionalProperties: false}, with {@code array}
- * one schema as {@code items}, with {@code string} a {@code minLength} in code points, with {@code
- * integer} and {@code number} a {@code minimum}. Every other keyword, including {@code maxLength},
- * {@code format} and {@code $ref}, is ignored, and so is a type-specific keyword in a schema that
- * does not declare that {@code type}.
+ * <p>It applies {@code const}, {@code enum} and {@code type}, which may be a list; with {@code
+ * object} also {@code required}, {@code properties} and {@code additionalProperties: false}, with
+ * {@code array} one schema as {@code items}, with {@code string} {@code minLength} and {@code
+ * maxLength} in code points, with {@code integer} and {@code number} a {@code minimum}. Every other
+ * keyword, including {@code pattern}, {@code format} and {@code $ref}, is ignored, and so is a
+ * type-specific keyword in a schema that does not declare that {@code type}.
  *
  * <p>A value marked {@code x-gdpr-sensitive} may be text whatever its type, since it is encrypted
  * in transit (PSC-7).
@@ -70,12 +71,13 @@ final class PayloadSchema {
   private final boolean sensitive;
   private final JsonNode constant;
   private final @Nullable Set<JsonNode> choices;
-  private final @Nullable Type type;
+  private final Type[] types;
   private final Set<String> required = new LinkedHashSet<>();
   private final Map<String, PayloadSchema> properties = new LinkedHashMap<>();
   private final boolean closed;
   private final @Nullable PayloadSchema items;
   private final @Nullable BigDecimal minLength;
+  private final @Nullable BigDecimal maxLength;
   private final @Nullable BigDecimal minimum;
 
   /**
@@ -88,7 +90,7 @@ final class PayloadSchema {
     sensitive = schema.path(IgnoredKeywords.SENSITIVE).booleanValue();
     constant = schema.path("const");
     choices = schema.has("enum") ? sorted(schema.get("enum")) : null;
-    type = type(schema.path("type"));
+    types = typeNames(schema).stream().map(PayloadSchema::type).toArray(Type[]::new);
     schema.path("required").forEach(name -> required.add(name.textValue()));
     schema
         .path("properties")
@@ -98,6 +100,9 @@ final class PayloadSchema {
     closed = additional.isBoolean() && !additional.booleanValue();
     items = schema.path("items").isObject() ? new PayloadSchema(schema.get("items")) : null;
     minLength = schema.has("minLength") ? schema.get("minLength").decimalValue() : null;
+    // Ciphertext is longer than the text that it hides (PSC-7).
+    maxLength =
+        schema.has("maxLength") && !sensitive ? schema.get("maxLength").decimalValue() : null;
     minimum = schema.has("minimum") ? schema.get("minimum").decimalValue() : null;
   }
 
@@ -107,8 +112,16 @@ final class PayloadSchema {
     return items;
   }
 
-  private static @Nullable Type type(JsonNode name) {
-    return name.isTextual() ? Type.valueOf(name.textValue().toUpperCase(Locale.ROOT)) : null;
+  /** Returns the types that a schema declares, as one name or as a list. */
+  static List<String> typeNames(JsonNode schema) {
+    JsonNode type = schema.path("type");
+    return type.isTextual()
+        ? List.of(type.textValue())
+        : type.valueStream().map(JsonNode::textValue).toList();
+  }
+
+  private static Type type(String name) {
+    return Type.valueOf(name.toUpperCase(Locale.ROOT));
   }
 
   /**
@@ -122,19 +135,21 @@ final class PayloadSchema {
     if (choices != null && !choices.contains(value)) {
       return SchemaViolation.of("enum");
     }
-    if (type == null) {
-      return null;
+    for (Type type : types) {
+      if (type.accepts(value)) {
+        return firstInType(type, value);
+      }
     }
-    if (!type.accepts(value)) {
-      return sensitive && value.isTextual() ? null : SchemaViolation.of("type");
-    }
+    return types.length == 0 || (sensitive && value.isTextual())
+        ? null
+        : SchemaViolation.of("type");
+  }
+
+  private @Nullable SchemaViolation firstInType(Type type, JsonNode value) {
     return switch (type) {
       case OBJECT -> firstInObject(value);
       case ARRAY -> firstInArray(value);
-      case STRING ->
-          minLength == null || hasMinLength(value.textValue())
-              ? null
-              : SchemaViolation.of("minLength");
+      case STRING -> minLength == null && maxLength == null ? null : firstInText(value.textValue());
       case INTEGER, NUMBER ->
           minimum == null || value.decimalValue().compareTo(minimum) >= 0
               ? null
@@ -143,9 +158,14 @@ final class PayloadSchema {
     };
   }
 
-  private boolean hasMinLength(String text) {
-    long codePoints = text.codePointCount(0, text.length());
-    return BigDecimal.valueOf(codePoints).compareTo(minLength) >= 0;
+  private @Nullable SchemaViolation firstInText(String text) {
+    BigDecimal length = BigDecimal.valueOf(text.codePointCount(0, text.length()));
+    if (minLength != null && length.compareTo(minLength) < 0) {
+      return SchemaViolation.of("minLength");
+    }
+    return maxLength != null && length.compareTo(maxLength) > 0
+        ? SchemaViolation.of("maxLength")
+        : null;
   }
 
   private @Nullable SchemaViolation firstInObject(JsonNode object) {

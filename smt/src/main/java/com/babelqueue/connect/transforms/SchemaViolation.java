@@ -30,8 +30,12 @@ record SchemaViolation(@Nullable String location, String keyword, @Nullable Stri
 
   /** Returns a copy whose location is prefixed with a member name or array index. */
   SchemaViolation in(String name) {
-    String token = name.replace("~", "~0").replace("/", "~1");
-    return new SchemaViolation("/" + token + location, keyword, member);
+    return new SchemaViolation(pointerTo(name) + location, keyword, member);
+  }
+
+  /** Returns the JSON pointer to a member. */
+  static String pointerTo(String name) {
+    return "/" + name.replace("~", "~0").replace("/", "~1");
   }
 
   /**

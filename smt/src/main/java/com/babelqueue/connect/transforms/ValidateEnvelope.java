@@ -2,6 +2,7 @@ package com.babelqueue.connect.transforms;
 
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.envelope.Envelope;
+import com.babelqueue.connect.envelope.EnvelopeScanner;
 import java.io.IOException;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
@@ -9,7 +10,7 @@ import org.apache.kafka.connect.connector.ConnectRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes only records whose value is an acceptable envelope (A1 to A6) and, with {@code
+ * Passes only records whose value is an acceptable envelope (A1 to A6, ACC-6) and, with {@code
  * schema=producer}, one that a producer may write (ENV-1, META-1). Valid records are unchanged.
  *
  * <p>Connect calls it from one thread at a time.
@@ -33,12 +34,16 @@ public final class ValidateEnvelope<R extends ConnectRecord<R>> extends Validati
               "Whether envelopes must also match BabelQueue's stricter producer schema"
                   + " (producer) or not (none). That schema requires job (not just urn),"
                   + " attempts and all five meta keys. trace_id and meta.id must be UUIDs, and"
-                  + " meta.lang a known language. A dead_letter block must be complete.");
+                  + " meta.lang a lower-case tag such as rust. A dead_letter block must be complete.");
 
   public static final ConfigDef CONFIG_DEF =
       RefusedRecords.define(Setting.define(new ConfigDef(), SCHEMA));
 
   private @Nullable DraftSevenSchema schema;
+
+  public ValidateEnvelope() {
+    super(new EnvelopeScanner().refusingUnpairedSurrogates());
+  }
 
   @Override
   void configure(AbstractConfig config) {

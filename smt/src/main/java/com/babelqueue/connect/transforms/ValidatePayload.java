@@ -2,6 +2,7 @@ package com.babelqueue.connect.transforms;
 
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.envelope.Envelope;
+import com.babelqueue.connect.envelope.EnvelopeScanner;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
@@ -53,8 +54,8 @@ public final class ValidatePayload<R extends ConnectRecord<R>> extends Validatin
       Setting.oneOf("keywords", Keywords.CONTRACT)
           .medium(
               "Which schema keywords are enforced. contract enforces what every BabelQueue "
-                  + "consumer checks: const, enum, a single type, required, properties, "
-                  + "additionalProperties=false, items, minLength and minimum. Other keywords "
+                  + "consumer checks: const, enum, type, required, properties, "
+                  + "additionalProperties=false, items, minLength, maxLength and minimum. Other keywords "
                   + "are logged and ignored, as is a keyword without its matching type "
                   + "(minLength needs type string). draft-07 enforces all keywords except "
                   + "format; $ref must stay within the file.");
@@ -64,6 +65,10 @@ public final class ValidatePayload<R extends ConnectRecord<R>> extends Validatin
 
   /** The validator of each URN; filled by {@link #configure}, then only read. */
   private final Map<String, Validator> schemas = new HashMap<>();
+
+  public ValidatePayload() {
+    super(new EnvelopeScanner());
+  }
 
   @Override
   void configure(AbstractConfig config) {
@@ -95,19 +100,28 @@ public final class ValidatePayload<R extends ConnectRecord<R>> extends Validatin
   }
 
   private static Validator ofContract(String urn, JsonNode schema) {
-    List<String> ignored = IgnoredKeywords.of(schema);
-    if (!ignored.isEmpty()) {
-      LOG.warn(
-          "In the schema of {} these keywords are ignored, because the BabelQueue contract does not support them, or they need a matching 'type' beside them: {}. Set {}=draft-07 for all keywords",
-          urn,
-          String.join(", ", ignored),
-          KEYWORDS);
-    }
+    IgnoredKeywords ignored = new IgnoredKeywords(schema);
+    warn(urn, ignored.unsupported(), "the BabelQueue contract does not support them");
+    warn(
+        urn,
+        ignored.ineffective(),
+        "they lack a matching 'type' beside them, or have a form that is not enforced");
     if (!schema.has("type") && !schema.has("const") && !schema.has("enum")) {
       LOG.warn("The schema of {} accepts everything, since its root has no type", urn);
     }
     PayloadSchema compiled = new PayloadSchema(schema);
     return (data, bytes) -> compiled.firstViolation(data);
+  }
+
+  private static void warn(String urn, List<String> keywords, String reason) {
+    if (!keywords.isEmpty()) {
+      LOG.warn(
+          "In the schema of {} these keywords are ignored, because {}: {}. Set {}=draft-07 for all keywords",
+          urn,
+          reason,
+          String.join(", ", keywords),
+          KEYWORDS);
+    }
   }
 
   private Validator full(String urn, JsonNode schema) {

@@ -26,8 +26,12 @@ abstract class ValidatingTransform<R extends ConnectRecord<R>> extends RecordTra
    */
   private record Fault(String code, String description) {}
 
-  private final EnvelopeScanner scanner = new EnvelopeScanner();
+  private final EnvelopeScanner scanner;
   private RefusedRecords refused;
+
+  ValidatingTransform(EnvelopeScanner scanner) {
+    this.scanner = scanner;
+  }
 
   @Override
   final void read(AbstractConfig config) {

@@ -1,10 +1,12 @@
 package com.babelqueue.connect.transforms;
 
 import com.babelqueue.connect.envelope.ContractHeaders;
+import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.EnvelopeScanner;
 import com.babelqueue.connect.envelope.EnvelopeWriter;
 import com.babelqueue.connect.envelope.PayloadText;
 import com.babelqueue.connect.envelope.RecordLocation;
+import com.babelqueue.connect.envelope.Refusal;
 import com.babelqueue.connect.logging.ConnectErrors;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -88,8 +90,22 @@ public final class WrapPayload<R extends ConnectRecord<R>> extends RecordTransfo
     return changed(record, envelope(record, view, data));
   }
 
+  /** Whether the object is an envelope to pass on. Throws if consumers could not read it. */
   private boolean isEnvelope(byte @Nullable [] object) {
-    return object != null && scanner.scan(object).isAcceptable();
+    Envelope scanned = object == null ? null : scanner.scan(object);
+    if (scanned == null || !scanned.isAcceptable()) {
+      return false;
+    }
+    refuseUnpairedSurrogate(scanned.hasUnpairedSurrogate());
+    return true;
+  }
+
+  private static void refuseUnpairedSurrogate(boolean found) {
+    if (found) {
+      throw new IllegalArgumentException(
+          Refusal.UNPAIRED_SURROGATE.description()
+              + "; make the producer cut text only between characters");
+    }
   }
 
   private byte[] envelope(R record, RecordView view, byte[] data) {
@@ -106,15 +122,17 @@ public final class WrapPayload<R extends ConnectRecord<R>> extends RecordTransfo
       String text = new String(data, StandardCharsets.UTF_8);
       id = RecordCoordinates.id(record, settings.idSpace, text).toString();
     }
-    return writer
-        .envelope(urn)
-        .id(id)
-        .traceId(trace == null ? NameBasedId.of("trace " + id).toString() : trace)
-        .rawData(data)
-        .queue(settings.queue(record.topic()))
-        .lang(settings.lang)
-        .createdAt(createdAt(record))
-        .toBytes();
+    EnvelopeWriter.Draft draft =
+        writer
+            .envelope(urn)
+            .id(id)
+            .traceId(trace == null ? NameBasedId.of("trace " + id).toString() : trace)
+            .rawData(data)
+            .queue(settings.queue(record.topic()))
+            .lang(settings.lang)
+            .createdAt(createdAt(record));
+    refuseUnpairedSurrogate(draft.hasUnpairedSurrogate());
+    return draft.toBytes();
   }
 
   /**

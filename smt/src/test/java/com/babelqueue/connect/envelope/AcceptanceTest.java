@@ -2,6 +2,8 @@ package com.babelqueue.connect.envelope;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -240,6 +242,44 @@ class AcceptanceTest {
     assertThat(scan(text).refusal()).isNull();
   }
 
+  /** Every sequence of four pieces, as a value and as a name, against its decoded text (ACC-6). */
+  @Test
+  void findsExactlyTheUnpairedSurrogates() {
+    List<String> pieces =
+        List.of(
+            "", "\\ud800", "\\uDBFF", "\\udc00", "\\uDFFF", "\\ud7ff", "\\ue000", "\\\\", "udc00",
+            "😀");
+    for (int number = 0; number < 10_000; number++) {
+      StringBuilder text = new StringBuilder();
+      for (int rest = number; rest > 0; rest /= 10) {
+        text.append(pieces.get(rest % 10));
+      }
+      byte[] literal = text.toString().getBytes(StandardCharsets.UTF_8);
+      boolean unpaired = !JsonText.isWhole(JsonText.decode(literal, 0, literal.length));
+      for (String body : List.of("{\"a\":[\"" + text + "\"]}", "{\"" + text + "\":1}")) {
+        assertThat(
+                new EnvelopeScanner()
+                    .scan(body.getBytes(StandardCharsets.UTF_8))
+                    .hasUnpairedSurrogate())
+            .as(body)
+            .isEqualTo(unpaired);
+      }
+    }
+  }
+
+  @Test
+  void refusesAnUnpairedSurrogateOnlyOnRequest() {
+    byte[] body =
+        "{\"job\":\"a\",\"trace_id\":\"t\",\"data\":{\"a\":\"\\ud83d\"},\"meta\":{\"schema_version\":1}}"
+            .getBytes(StandardCharsets.UTF_8);
+    for (EnvelopeScanner scanner :
+        List.of(new EnvelopeScanner(), new EnvelopeScanner().lenient())) {
+      assertThat(scanner.scan(body).refusal()).isNull();
+      assertThat(scanner.refusingUnpairedSurrogates().scan(body).refusal())
+          .isEqualTo(Refusal.UNPAIRED_SURROGATE);
+    }
+  }
+
   @Test
   void keepsTheCodesStable() {
     assertThat(Refusal.values())
@@ -254,7 +294,8 @@ class AcceptanceTest {
             "unsupported_schema_version",
             "invalid_data",
             "missing_trace_id",
-            "invalid_attempts");
+            "invalid_attempts",
+            "unpaired_surrogate");
     assertThat(Refusal.values()).extracting(Refusal::description).doesNotHaveDuplicates();
   }
 }

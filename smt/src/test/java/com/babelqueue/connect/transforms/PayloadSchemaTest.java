@@ -140,8 +140,7 @@ class PayloadSchemaTest {
         "{'additionalProperties':false}; {'a':1}",
         "{'items':{'type':'string'}}; [1]",
         "{'type':'string','minimum':5}; 'a'",
-        "{'type':['string','null'],'minLength':5}; 'a'",
-        "{'type':['string','null']}; 1",
+        "{'maxLength':1}; 'ab'",
         "{'type':'array','required':['a']}; []"
       })
   void ignoresKeywordsWithoutTheirType(String schema, String value) throws IOException {
@@ -151,7 +150,6 @@ class PayloadSchemaTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "'maxLength':1",
         "'format':'uuid'",
         "'pattern':'^$'",
         "'maximum':0",
@@ -238,6 +236,27 @@ class PayloadSchemaTest {
         "{'type':'object','required':['a/b~'],'properties':{'a/b~':{'type':'integer'}},"
             + "'additionalProperties':false}";
     String schema = "{'type':'object','properties':{'list':{'type':'array','items':" + item + "}}}";
+    assertThat(violation(schema, value)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      quoteCharacter = '`',
+      value = {
+        "{'type':['string','null']}; null; none",
+        "{'type':['string','null']}; 1; type at the root",
+        "{'type':['null','string'],'minLength':5}; 'a'; minLength at the root",
+        "{'type':['integer','number'],'minimum':1}; 0.5; minimum at the root",
+        "{'type':['object','null'],'required':['a']}; {}; required (a) at the root",
+        "{'type':['array','null'],'items':{'type':'null'}}; [1]; type at /0",
+        "{'type':'string','maxLength':2}; '😀😀'; none",
+        "{'type':'string','maxLength':2}; 'abc'; maxLength at the root",
+        "{'type':'string','maxLength':2,'x-gdpr-sensitive':true}; 'c2VjcmV0'; none",
+        "{'type':['integer','null'],'x-gdpr-sensitive':true}; 'c2VjcmV0'; none"
+      })
+  void enforcesListsOfTypesAndMaxLength(String schema, String value, String expected)
+      throws IOException {
     assertThat(violation(schema, value)).isEqualTo(expected);
   }
 

@@ -48,6 +48,23 @@ class ValidateEnvelopeTest extends TransformContract {
   }
 
   @ParameterizedTest
+  @CsvSource({"rust, true", "objective-c2, true", "Rust, false", "2go, false"})
+  void takesAnyLowerCaseLanguage(String lang, boolean valid) {
+    SinkRecord record = text(VALID.replace("\"go\"", '"' + lang + '"'));
+
+    assertThat(apply(record, "schema", "producer", "behavior", "drop") != null).isEqualTo(valid);
+  }
+
+  @Test
+  void refusesAnUnpairedSurrogate() {
+    assertThatThrownBy(() -> apply(text(VALID.replace("canary", "canary\\ud83d"))))
+        .isInstanceOf(DataException.class)
+        .hasMessageContaining("unpaired_surrogate")
+        .hasMessageNotContaining("canary");
+    assertThat(apply(text(VALID.replace("canary", "\\ud83d\\ude00")))).isNotNull();
+  }
+
+  @ParameterizedTest
   @EnumSource
   void refusesUnacceptableEnvelopes(ValueKind kind) {
     SinkRecord record = sink(kind, kind.envelope(0, 2), headers("a", "b"));
@@ -107,7 +124,7 @@ class ValidateEnvelopeTest extends TransformContract {
         "\"job\"; \"urn\"; required (job) at the root",
         ",\"attempts\":0; ; required (attempts) at the root",
         "\"attempts\":0; \"attempts\":-1; minimum at /attempts",
-        "\"lang\":\"go\"; \"lang\":\"canary\"; enum at /meta/lang",
+        "\"lang\":\"go\"; \"lang\":\"canary 1\"; pattern at /meta/lang",
         "\"queue\":\"q\"; \"queue\":\"\"; minLength at /meta/queue",
         "\"queue\":\"q\"; \"q\":\"q\"; required (queue) at /meta",
         "\"created_at\":0; \"created_at\":-1; minimum at /meta/created_at",

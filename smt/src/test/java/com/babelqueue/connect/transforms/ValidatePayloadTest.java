@@ -214,16 +214,13 @@ class ValidatePayloadTest extends TransformContract {
           transform.apply(data("urn:a", "{}"));
         });
     assertThat(log.lines().filter(line -> line.startsWith("WARN")))
-        .hasSize(3)
+        .hasSize(4)
         .anySatisfy(
             line -> assertThat(line).contains("urn:a", "ignored", ": required at the root."))
         .anySatisfy(line -> assertThat(line).contains("urn:a accepts everything"))
-        .anySatisfy(line ->
-            assertThat(line)
-                .contains(
-                    "urn:b",
-                    ": additionalProperties at the root, pattern at /properties/n,"
-                        + " maxLength at /properties/n, type at /properties/l/items."));
+        .anySatisfy(line -> assertThat(line).contains("urn:b", "them: pattern at /properties/n."))
+        .anySatisfy(
+            line -> assertThat(line).contains("urn:b", ": additionalProperties at the root."));
   }
 
   @Test

@@ -55,6 +55,32 @@ class WrapPayloadTest {
     return WrapPayloadTest.<SinkRecord>configured(settings).apply(record);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'a':['canary#']}",
+        "{'canary#':1}",
+        "{'job':'a','trace_id':'t','data':{'a':'canary#'},'meta':{'schema_version':1}}"
+      })
+  void refusesAnUnpairedSurrogate(String json) {
+    String body = json.replace('\'', '"');
+
+    assertThatThrownBy(
+            () -> apply(text(body.replace("#", "\\ud83d"), headers()), "envelopes", "pass"))
+        .isInstanceOf(DataException.class)
+        .hasMessageContaining("unpaired surrogate")
+        .hasMessageNotContaining("canary");
+    wrapped(text(body.replace("#", "\\ud83d\\ude00"), headers()), "envelopes", "pass");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"urn.from", "id.from", "trace.from"})
+  void refusesAnUnpairedSurrogateFromAHeader(String setting) {
+    assertThatThrownBy(() -> apply(text("{}", headers("h", "a\ud83d")), setting, "header:h"))
+        .isInstanceOf(DataException.class)
+        .hasMessageContaining("unpaired surrogate");
+  }
+
   static Envelope wrapped(SinkRecord record, String... settings) {
     Envelope envelope = new EnvelopeScanner().scan(RecordBody.of(apply(record, settings)).bytes());
     assertThat(envelope.isAcceptable()).isTrue();
