@@ -11,7 +11,7 @@ options=(-B -ntp -fae -T2C -Psystem -Dbabelqueue.oldest.java="$java")
 # Optional copies of BabelQueue's conformance suite; see docs/development/testing.md. The project's own cases always run.
 public=${BABELQUEUE_PUBLIC_SUITE:-../shared/conformance}
 [ ! -f "$public/manifest.json" ] || options+=(-Dbabelqueue.conformance.public="$public")
-published=${BABELQUEUE_PUBLISHED_SUITE:-../shared/conformance-published}
+published=${BABELQUEUE_PUBLISHED_SUITE:-../shared/conformance-1.14}
 [ ! -f "$published/manifest.json" ] || options+=(-Dbabelqueue.conformance.published="$published")
 
 # absent_suites: names each optional copy that this run lacks.

@@ -3,34 +3,63 @@ package com.babelqueue.connect.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.transforms.ValidatePayload;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.source.SourceRecord;
 
-/** The blocks {@code payload_schema} and {@code payload_schema_unicode} (PSC-1 to PSC-5). */
+/** The blocks whose names begin with {@code payload_schema} (PSC-1 to PSC-6). */
 final class PayloadSchemaBlocks {
   private PayloadSchemaBlocks() {}
 
   /**
-   * A runner of either block.
+   * A runner of the verdicts.
    *
    * @param directory where schemas are written
    */
   static BlockRunner judge(Path directory) {
     return c -> {
-      Path schemas = PayloadCase.schemas(c, directory);
+      Path schemas = PayloadCase.schemas(List.of(c), directory);
       SourceRecord record = Records.of(PayloadCase.body(c));
       if (PayloadCase.isValid(c)) {
         assertThat(apply(schemas, "fail", record)).isSameAs(record);
       } else {
         assertRefused(schemas, record);
       }
-      Files.move(schemas.resolve("payload.json"), schemas.resolve("other.json"));
+      Files.move(schemas.resolve("0.json"), schemas.resolve("other.json"));
       assertThat(apply(withoutId(schemas), "fail", record)).as("no schema").isSameAs(record);
+    };
+  }
+
+  /** A runner of the verdicts, and of the warnings about unsupported keywords. */
+  static BlockRunner judgeAndWarn(Path directory) {
+    return c -> {
+      judge(directory).run(c);
+      List<String> expected = new ArrayList<>();
+      if (c.fields().has("warnings")) {
+        for (JsonNode warning : c.fields().value("warnings")) {
+          String pointer = warning.get("pointer").asText();
+          expected.add(
+              warning.get("keyword").asText()
+                  + " at "
+                  + (pointer.isEmpty() ? "the root" : pointer));
+        }
+      }
+      String before = "does not support them: ";
+      try (LogCapture log = LogCapture.of(before)) {
+        apply(PayloadCase.schemas(List.of(c), directory), "drop", Records.of(PayloadCase.body(c)));
+        assertThat(log.lines())
+            .flatMap(
+                line -> List.of(line.replaceAll(".*" + before + "|\\. Set .*", "").split(", ", -1)))
+            .containsExactlyInAnyOrderElementsOf(expected);
+      }
     };
   }
 

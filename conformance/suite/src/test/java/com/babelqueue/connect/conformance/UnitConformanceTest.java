@@ -17,7 +17,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Every case of every suite, put to the envelope package and the transforms themselves. */
 class UnitConformanceTest {
 
+  private static final EnvelopeScanner SCANNER =
+      new EnvelopeScanner().lenient().refusingUnpairedSurrogates();
+
   private static final String SINK = "the broker's sink module covers it";
+  private static final String RETRIES = "the sinks' runtime covers it";
+  private static final String GATE = "the sources' runtime covers it";
   private static final String IDEMPOTENCY = "the module that remembers covers it";
 
   /** Blocks without a runner in this module, and what covers them. */
@@ -29,6 +34,16 @@ class UnitConformanceTest {
           Map.entry("artemis.property_projection", SINK),
           Map.entry("rabbitmq.property_projection", SINK),
           Map.entry("redis.payload_identity", SINK),
+          Map.entry("delay", SINK),
+          Map.entry("redis_delay", SINK),
+          Map.entry("redis_layout", SINK),
+          Map.entry("backoff.retry_republish", RETRIES),
+          Map.entry("backoff.retry_attempt_tier", RETRIES),
+          Map.entry("backoff.topic_names", RETRIES),
+          Map.entry("version_gate_sqs", GATE),
+          Map.entry("version_gate_asb", GATE),
+          Map.entry("version_gate_pulsar", GATE),
+          Map.entry("version_gate_artemis", GATE),
           Map.entry("idempotency.dedup_key", IDEMPOTENCY),
           Map.entry("idempotency.sequences", IDEMPOTENCY));
 
@@ -48,9 +63,15 @@ class UnitConformanceTest {
     runners.put("forbidden_keys", EnvelopeBlocks::forbid);
     runners.put("payload_schema", PayloadSchemaBlocks.judge(directory));
     runners.put("payload_schema_unicode", PayloadSchemaBlocks.judge(directory));
+    runners.put("payload_schema_keywords", PayloadSchemaBlocks.judgeAndWarn(directory));
+    runners.put("trim", IdentityBlocks::trim);
+    runners.put("job_type", IdentityBlocks::decode);
     runners.put("extension_write", EnvelopeBlocks::extend);
     runners.put("encode_reject", EnvelopeBlocks::refuseToWrite);
     runners.putAll(PoisonBlocks.runners(UnitConformanceTest::deadLetterOf));
+    // This block is about the dead letter's format, so it also has bodies that are acceptable.
+    runners.put(
+        "poison_dlq", PoisonBlocks.runners(body -> Optional.of(letterOf(body))).get("poison_dlq"));
     runners.put("mesh", MeshBlock::event);
     runners.put("kafka.property_projection", KafkaProjectionBlock::project);
     runners.putAll(AttemptsBlocks.runners());
@@ -61,11 +82,15 @@ class UnitConformanceTest {
   }
 
   private static Optional<byte[]> deadLetterOf(byte[] body) {
-    EnvelopeScanner scanner = new EnvelopeScanner().lenient();
+    byte[] letter = letterOf(body);
+    return SCANNER.scan(body).isAcceptable() ? Optional.empty() : Optional.of(letter);
+  }
+
+  private static byte[] letterOf(byte[] body) {
     PoisonRecord letter =
         PoisonRecord.of(body, new DeadLetter(DeadLetter.Reason.POISON, null, null, 1, "orders", 0));
-    assertThat(PoisonRecord.original(scanner.scan(letter.value()), letter.encoding()))
+    assertThat(PoisonRecord.original(SCANNER.scan(letter.value()), letter.encoding()))
         .isEqualTo(body);
-    return scanner.scan(body).isAcceptable() ? Optional.empty() : Optional.of(letter.value());
+    return letter.value();
   }
 }

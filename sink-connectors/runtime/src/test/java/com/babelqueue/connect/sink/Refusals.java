@@ -9,6 +9,7 @@ import com.babelqueue.connect.envelope.EnvelopeScanner;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
@@ -40,7 +41,8 @@ final class Refusals {
 
   /** Refuses one record, whose offset is then done. */
   static void refuse(ScriptedKafka kafka, SinkRecord record, String... settings) {
-    SinkWalk walk = SinkWalk.writingTo(kafka, settings).open(ORDERS_0);
+    TopicPartition partition = new TopicPartition(record.topic(), record.kafkaPartition());
+    SinkWalk walk = SinkWalk.writingTo(kafka, settings).open(partition);
     walk.sender.onSend =
         labels ->
             labels.forEach(
@@ -49,7 +51,7 @@ final class Refusals {
     walk.put(List.of(record));
 
     assertThat(walk.sender.holds).isEmpty();
-    assertThat(walk.committable(ORDERS_0)).isEqualTo(1);
+    assertThat(walk.committable(partition)).isEqualTo(1);
   }
 
   /** Settings with four tiers, and pairs of key and value over them. */
