@@ -45,8 +45,8 @@ final class BatchCall {
   private final Duration limit;
 
   /**
-   * The multiplier of the limit for each queue whose last large call timed out. SQS may have stored
-   * those messages, and over a slow link it would otherwise get them again for ever.
+   * The multiplier of the limit for each queue whose large calls have timed out. SQS may have
+   * stored those messages, and over a slow link it would otherwise get them again for ever.
    */
   private final Map<String, Integer> timeoutFactors = new ConcurrentHashMap<>();
 
@@ -114,9 +114,7 @@ final class BatchCall {
     }
     int factor = timeoutFactors.getOrDefault(queue.url(), 1);
     try {
-      BatchResult result = clients.direct().send(queue.url(), entries, limit.multipliedBy(factor));
-      timeoutFactors.remove(queue.url());
-      return result;
+      return clients.direct().send(queue.url(), entries, limit.multipliedBy(factor));
     } catch (ApiCallTimeoutException e) {
       timeoutFactors.put(queue.url(), Math.min(SqsSettings.MAX_TIMEOUT_MULTIPLE, 2 * factor));
       throw e;

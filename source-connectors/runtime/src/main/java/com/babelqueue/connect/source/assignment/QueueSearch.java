@@ -221,8 +221,8 @@ public final class QueueSearch implements AutoCloseable {
   private void run() {
     try {
       while (!closed) {
-        boolean rechecks = !suspects.isEmpty();
         BrokerException unlisted = patterns.any() ? failureOf(this::refreshMatches) : null;
+        boolean rechecks = !suspects.isEmpty();
         BrokerException unprobed = failureOf(this::select);
         // Without wildcards, the engine always connects and itself reports any broker-wide failure.
         if (patterns.any()) {
