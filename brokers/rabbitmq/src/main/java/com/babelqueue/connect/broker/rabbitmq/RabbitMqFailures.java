@@ -157,14 +157,17 @@ public final class RabbitMqFailures {
     return receiving("the channel was closed", signal);
   }
 
-  /**
-   * Classifies a consuming channel's failure as an outage; see {@link #withDeliveryHint}. Names a
-   * queue that has an exclusive consumer, since no probe notices that, and each attempt to consume
-   * closes the other queues' channel.
-   */
+  /** Classifies a consuming channel's failure as an outage; see {@link #withDeliveryHint}. */
   public BrokerException receiving(String doing, Throwable failure) {
-    BrokerException judged = withDeliveryHint(inUse(doing, failure));
-    Matcher exclusive = EXCLUSIVE_USE.matcher(Refusal.orNone(failure).text());
+    return namingExclusiveQueue(withDeliveryHint(inUse(doing, failure)), Refusal.orNone(failure));
+  }
+
+  /**
+   * Names a queue that has an exclusive consumer, since no probe notices that. Each attempt to
+   * consume closes the other queues' channel, so any of their calls may report it.
+   */
+  private static BrokerException namingExclusiveQueue(BrokerException judged, Refusal refusal) {
+    Matcher exclusive = EXCLUSIVE_USE.matcher(refusal.text());
     return exclusive.find() ? judged.ofQueue(exclusive.group(1)) : judged;
   }
 
@@ -221,7 +224,7 @@ public final class RabbitMqFailures {
   private BrokerException accessRefused(
       Refusal refusal, String queueSetting, String what, Throwable failure) {
     if (refusal.says("exclusive use")) {
-      return BrokerException.unavailable(what, failure);
+      return namingExclusiveQueue(BrokerException.unavailable(what, failure), refusal);
     }
     return BrokerException.unusable(
         refusal.says("reserved prefix") ? queueSetting : settings.usernameKey(), what, failure);

@@ -118,6 +118,8 @@ class RabbitMqFailuresTest {
     BrokerException judged = byAddress.receiving("cannot acknowledge", closedChannel(403, text));
 
     assertThat(judged.queue()).isEqualTo("it's held");
+    assertThat(byAddress.queue("other", "rabbitmq.queues", closedChannel(403, text)).queue())
+        .isEqualTo("it's held");
     assertThat(judged.isRetriable()).isTrue();
   }
 
