@@ -67,6 +67,11 @@ final class SourceFlow {
       int known = contract.stage().worker().warnings().size();
 
       proxy.hangUp();
+      // An SQS task makes a dozen attempts before it reports an outage.
+      Await.until(
+          "the outage is noticed",
+          LIMIT,
+          () -> contract.stage().worker().warnings().size() > known);
       long before = proxy.connections();
       Await.until(
           "the broker is tried again and again",
