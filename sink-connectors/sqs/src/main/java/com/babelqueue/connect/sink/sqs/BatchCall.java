@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -40,9 +41,13 @@ final class BatchCall {
   /** The bytes from which a call can time out because the link is slow. */
   private static final int LARGE = 32 * 1024;
 
+  /** A large call that takes less than the limit divided by this shows that the link is fast. */
+  private static final int PROMPT_DIVISOR = 8;
+
   private final SqsClients clients;
   private final Destinations destinations;
   private final Duration limit;
+  private final LongSupplier ticker;
 
   /**
    * The multiplier of the limit for each queue whose large calls have timed out. SQS may have
@@ -53,8 +58,9 @@ final class BatchCall {
   /**
    * @param limit the timeout of a call
    */
-  BatchCall(SqsClients clients, Destinations destinations, Duration limit) {
+  BatchCall(SqsClients clients, Destinations destinations, Duration limit, LongSupplier ticker) {
     this.limit = limit;
+    this.ticker = ticker;
     this.clients = clients;
     this.destinations = destinations;
   }
@@ -113,8 +119,13 @@ final class BatchCall {
       return clients.direct().send(queue.url(), entries, limit);
     }
     int factor = timeoutFactors.getOrDefault(queue.url(), 1);
+    long begun = ticker.getAsLong();
     try {
-      return clients.direct().send(queue.url(), entries, limit.multipliedBy(factor));
+      BatchResult result = clients.direct().send(queue.url(), entries, limit.multipliedBy(factor));
+      if (ticker.getAsLong() - begun < limit.toNanos() / PROMPT_DIVISOR) {
+        timeoutFactors.remove(queue.url());
+      }
+      return result;
     } catch (ApiCallTimeoutException e) {
       timeoutFactors.put(queue.url(), Math.min(SqsSettings.MAX_TIMEOUT_MULTIPLE, 2 * factor));
       throw e;

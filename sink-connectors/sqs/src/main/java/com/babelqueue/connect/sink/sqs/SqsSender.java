@@ -66,7 +66,7 @@ final class SqsSender implements Sender {
     try {
       Destinations destinations = new Destinations(config, clients, clock);
       destinations.check();
-      BatchCall call = new BatchCall(clients, destinations, callLimit());
+      BatchCall call = new BatchCall(clients, destinations, callLimit(), System::nanoTime);
       LinkCapacity link = new LinkCapacity(config.settings().requestTimeout(), System::nanoTime);
       session =
           new Session(

@@ -93,6 +93,32 @@ class SqsFailingQueueTest {
     }
   }
 
+  @Test
+  void returnsToTheUsualTimeoutAfterPromptLargeCalls() {
+    open(List.of("fast", "other"), "send.timeout.ms", "4000", "sqs.request.timeout.ms", "1000");
+    String large = "x".repeat(40_000);
+    sink.add("other", "k", "x");
+    int sent = 1;
+    sink.runUntilSent(sent);
+
+    for (int late = 1; late <= 2; late++) {
+      gateway.answerLate("late", Duration.ofMillis(3_500));
+      long retried = sink.metrics().getRetried();
+      long confirmed = sent + 1L;
+      sink.add("fast", "k", "late" + large);
+      sink.runUntil(
+          "the call ends",
+          () -> sink.metrics().getRetried() > retried || sink.metrics().getSent() == confirmed);
+      assertThat(sink.metrics().getRetried()).as("late call %d", late).isGreaterThan(retried);
+      gateway.answerLate("late", Duration.ZERO);
+      sink.runUntilSent(++sent);
+      for (int prompt = 0; prompt < 5; prompt++) {
+        sink.add("fast", "k", large);
+        sink.runUntilSent(++sent);
+      }
+    }
+  }
+
   /** Small messages would take all threads, and large ones all of the link. */
   @ParameterizedTest
   @CsvSource({"700, 1", "20, 100000"})
