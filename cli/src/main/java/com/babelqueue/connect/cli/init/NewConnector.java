@@ -1,0 +1,279 @@
+package com.babelqueue.connect.cli.init;
+
+import com.babelqueue.connect.broker.rules.BrokerFact;
+import com.babelqueue.connect.broker.rules.BrokerFacts;
+import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.DemandRules;
+import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.rules.SourceSettingRules;
+import com.babelqueue.connect.broker.rules.StarterSettings;
+import com.babelqueue.connect.cli.connector.ConnectorState;
+import com.babelqueue.connect.cli.console.Context;
+import com.babelqueue.connect.cli.console.Secrets;
+import com.babelqueue.connect.cli.console.Terminal;
+import com.babelqueue.connect.cli.init.InitOptions.Answer;
+import com.babelqueue.connect.cli.init.InitOptions.Direction;
+import com.babelqueue.connect.config.NameList;
+import com.babelqueue.connect.config.TopicTemplate;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Writes a new connector's file from a bundled example, and says what it has assumed. */
+final class NewConnector {
+  /** The topic in the bundled examples, and the queue of the example sources. */
+  private static final String EXAMPLE = "orders";
+
+  /** The example sinks' queue. */
+  private static final String EXAMPLE_DESTINATION = "shipping";
+
+  private static final Pattern REGION = Pattern.compile("[.:/]([a-z]{2,4}(?:-[a-z]+)+-\\d)[.:]");
+
+  private final Context context;
+  private final Terminal terminal;
+  private final InitOptions options;
+  private final Direction direction;
+  private final BrokerFacts broker;
+
+  NewConnector(Context context, InitOptions options) {
+    this.context = context;
+    this.terminal = context.terminal();
+    this.options = options;
+    this.direction = options.direction;
+    this.broker = options.broker;
+  }
+
+  void write() throws IOException, InterruptedException {
+    options.refuseSettingsOfOtherBrokers(broker.prefix());
+    String queueName =
+        Objects.requireNonNullElse(
+            options.queue, Objects.requireNonNullElse(options.topic, EXAMPLE));
+    String topicName =
+        options.topic == null
+            ? TopicTemplate.legalized(shortName(queueName).replace("*", "all"))
+            : options.topic;
+    if (queueName.isBlank()
+        || !(TopicTemplate.isLegal(first(topicName)) || topicName.contains("${"))) {
+      throw options.usage(
+          "The queue name must not be empty, and the topic name may contain only letters, digits, '.', '_' and '-'");
+    }
+    if (options.region != null && !broker.equals(BrokerFacts.SQS)) {
+      throw options.usage("--region is for sqs only; use --address");
+    }
+    if (options.exactlyOnce && direction == Direction.sink) {
+      throw options.usage(
+          "--exactly-once is for sources; for a sink use --set delivery.guarantee=...");
+    }
+    Map<String, String> config =
+        config(
+            options.queue == null && options.topic == null ? exampleQueue() : queueName, topicName);
+    String subject = topicName.contains("${") ? shortName(queueName) : topicName;
+    if (options.name == null
+        && options.queue != null
+        && options.topic != null
+        && !options.queue.equals(options.topic)) {
+      terminal.note(
+          "The connector is named after its topic. Give a second connector for that topic its own --name.");
+    }
+    String connector =
+        options.name != null
+            ? options.name
+            : first(subject)
+                    .toLowerCase(Locale.ROOT)
+                    .replaceAll("[^a-z0-9]+", "-")
+                    .replaceAll("^-|-$", "")
+                + (direction == Direction.source ? "-from-" : "-to-")
+                + broker;
+    StarterSettings starter =
+        new StarterSettings(
+            new ConnectorSettings(config),
+            options.settings.getOrDefault("name", connector),
+            options.settings.keySet());
+    config.putAll(starter.lines());
+    config.values().removeIf(String::isEmpty);
+    warnOfLoop(config, queueName, topicName);
+    SourceSettingRules.forReaders(new ConnectorSettings(config)).ifPresent(terminal::note);
+    Map<String, String> worker = options.worker();
+    ProducerOptions.noteForbidden(terminal, "these settings of the file", config.keySet(), worker);
+    Map<String, String> fitted =
+        options.producer.fit(context, config, options.settings.keySet(), worker);
+    new ConnectorOutput(terminal, options.output)
+        .write(
+            fitted,
+            false,
+            shown -> options.chosenFormat().write(connector, shown, options.cluster, ""));
+    DemandRules.of(new ConnectorSettings(fitted)).forEach(missing -> terminal.note(missing.line()));
+    terminal.note(starter.notes());
+    noteDefaults(config, topicName);
+    // The notes are not wrapped, so that their flags can be copied.
+    terminal.note(
+        Assumptions.of(
+            new ConnectorSettings(config),
+            options.topic != null || options.settings.containsKey(Keys.KAFKA_TOPIC)));
+    config.forEach((key, value) -> {
+      if (Secrets.isPlaceholder(value)
+          && !options.settings.containsKey(key)
+          && !value.equals(options.address)) {
+        terminal.note(
+            "%s is %s, which needs that config provider on the worker. To write the value itself, use --set %s=..."
+                .formatted(key, value, key));
+      }
+    });
+  }
+
+  private String exampleQueue() {
+    return direction == Direction.source ? EXAMPLE : EXAMPLE_DESTINATION;
+  }
+
+  /** Prints the default queue, topic and broker address that the file uses. */
+  private void noteDefaults(Map<String, String> config, String topicName) throws IOException {
+    boolean source = direction == Direction.source;
+    List<String> taken = new ArrayList<>();
+    String queueKey = broker.queueKey(source);
+    if (options.queue == null
+        && config.containsKey(queueKey)
+        && !options.settings.containsKey(queueKey)) {
+      taken.add("--queue " + config.get(queueKey));
+    }
+    String topicKey = source ? Keys.KAFKA_TOPIC : Keys.TOPICS;
+    if (options.topic == null && !options.settings.containsKey(topicKey)) {
+      taken.add("--topic " + topicName);
+    }
+    Map<String, String> example = example();
+    for (String key : broker.addressKeys()) {
+      String value = example.get(key);
+      boolean chosen =
+          broker.equals(BrokerFacts.SQS)
+              ? options.region != null || String.valueOf(options.queue).contains(":")
+              : options.address != null;
+      // A config provider's placeholder gets a separate note.
+      if (value != null
+          && value.equals(config.get(key))
+          && !chosen
+          && !options.settings.containsKey(key)
+          && !Secrets.isPlaceholder(value)) {
+        taken.add((broker.equals(BrokerFacts.SQS) ? "--region " : "--address ") + value);
+      }
+    }
+    if (!taken.isEmpty()) {
+      terminal.note(List.of("The file uses these defaults: " + String.join(" ", taken)));
+    }
+  }
+
+  /**
+   * Warns of a loop if a sink's queue is named after its topic by default: a source created with
+   * the same options would read that queue back into that topic.
+   */
+  private void warnOfLoop(Map<String, String> config, String queueName, String topicName) {
+    boolean writesIt =
+        config.keySet().stream()
+            .anyMatch(key -> key.startsWith(broker + ".") && queueName.equals(config.get(key)));
+    if (direction == Direction.sink
+        && (options.queue == null || options.topic == null)
+        && writesIt) {
+      terminal.note(
+          "The sink sends topic %s to queue %s. If a source reads that queue into that topic, messages loop: give both --topic and --queue."
+              .formatted(topicName, queueName));
+    }
+  }
+
+  private static String first(String names) {
+    return NameList.split(names).get(0);
+  }
+
+  /**
+   * Returns the connector's class, broker, queue and topic, and the user's settings. The example's
+   * other keys are empty, and only keep their position for the {@link StarterSettings}.
+   */
+  private Map<String, String> config(String queueName, String topicName) throws IOException {
+    Map<String, String> config = example();
+    List<String> starterKeys =
+        List.of(
+            broker.subscriptionKey(),
+            broker.get(BrokerFact.PUSH_KEY),
+            broker.get(BrokerFact.FRAME_KEY));
+    config.replaceAll((key, value) ->
+        key.equals(Keys.CLASS) || (key.startsWith(broker + ".") && !starterKeys.contains(key))
+            ? value
+            : "");
+    if (options.chosenFormat() == ConfigFormat.strimzi) {
+      // Strimzi mounts volumes only under /mnt.
+      config.replaceAll((key, value) -> value.replace(":/etc/", ":/mnt/"));
+    }
+    // In each example, the broker's first setting is its address, and only one queue name occurs.
+    List<String> own =
+        config.keySet().stream().filter(key -> key.startsWith(broker + ".")).toList();
+    // A sink's setting is one name, in which a comma needs no escape.
+    String queues = direction == Direction.sink ? NameList.unescape(queueName) : queueName;
+    own.forEach(key -> config.replace(key, exampleQueue(), queues));
+    if (options.address != null) {
+      String key = addressKey(options.address, own.get(0));
+      if (!broker.equals(BrokerFacts.SQS) && !key.equals(own.get(0))) {
+        config.remove(own.get(0));
+      }
+      config.put(key, options.address);
+    }
+    if (options.region != null) {
+      config.put("sqs.region", options.region);
+    } else if (broker.equals(BrokerFacts.SQS)
+        && (queueName + " " + options.address)
+            .matches("arn:.*|.*://[^/]*(amazonaws\\.|api\\.aws).*")) {
+      Matcher named =
+          REGION.matcher((queueName.contains(":") ? queueName : "") + " " + options.address);
+      config.put("sqs.region", named.find() ? named.group(1) : "");
+    }
+    config.put(direction == Direction.source ? Keys.KAFKA_TOPIC : Keys.TOPICS, topicName);
+    if (options.exactlyOnce) {
+      config.put(Keys.EXACTLY_ONCE, "required");
+    }
+    config.putAll(options.settings);
+    decideOnIdenticalMessages(config);
+    return config;
+  }
+
+  private void decideOnIdenticalMessages(Map<String, String> config) {
+    ConnectorSettings source = new ConnectorSettings(config);
+    if (!source.isExactlyOnceSource()
+        || source.broker().numbersMessages(source)
+        || config.containsKey(Keys.IDENTICAL_MESSAGES)) {
+      return;
+    }
+    config.put(
+        Keys.IDENTICAL_MESSAGES, options.uniqueIds == Answer.yes ? "may-lose" : "may-duplicate");
+    if (options.uniqueIds == null) {
+      terminal.note(
+          "Does every message have an id of its own? Then add --unique-ids yes. Without that option, a crash can duplicate messages, but loses none.");
+    }
+  }
+
+  private Map<String, String> example() throws IOException {
+    String resource = "/config-examples/" + broker + "-" + direction + ".json";
+    try (InputStream in =
+        Objects.requireNonNull(NewConnector.class.getResourceAsStream(resource), resource)) {
+      return ConnectorState.settings(new ObjectMapper().readTree(in).path("config"));
+    }
+  }
+
+  /** Returns the first queue without its server, account or namespace. */
+  private String shortName(String queues) {
+    return broker.qualifiesNames() ? first(queues).replaceFirst(".*/|^arn:.*:", "") : first(queues);
+  }
+
+  /** Returns the setting that accepts this form of address, such as a URI or host:port. */
+  private String addressKey(String given, String usual) {
+    return switch (broker.prefix()) {
+      case "sqs" -> "sqs.endpoint";
+      case "rabbitmq" -> given.matches("[\\w.-]+:\\d+(,.*)?") ? "rabbitmq.addresses" : usual;
+      case "redis" -> given.contains("://") ? "redis.uri" : usual;
+      case "servicebus" -> given.matches("[\\w-]+(\\.[\\w-]+)+") ? "servicebus.namespace" : usual;
+      default -> usual;
+    };
+  }
+}
