@@ -1,17 +1,17 @@
 package com.babelqueue.connect.cli.check;
 
-import static com.babelqueue.connect.broker.rules.BrokerFact.BINDINGS_KEY;
-import static com.babelqueue.connect.broker.rules.BrokerFact.DELETE_KEY;
-import static com.babelqueue.connect.broker.rules.BrokerFact.PATTERN_KEY;
-import static com.babelqueue.connect.broker.rules.BrokerFact.REMOVE_COMMAND;
-import static com.babelqueue.connect.broker.rules.BrokerFact.ROUTING_KEY;
-import static com.babelqueue.connect.broker.rules.BrokerFact.SELECTOR_KEY;
-import static com.babelqueue.connect.broker.rules.BrokerFact.UNBIND_COMMAND;
+import static com.babelqueue.connect.broker.model.BrokerFact.BINDINGS_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.DELETE_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.PATTERN_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.REMOVE_COMMAND;
+import static com.babelqueue.connect.broker.model.BrokerFact.ROUTING_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.SELECTOR_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.UNBIND_COMMAND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.babelqueue.connect.broker.rules.BrokerFact;
-import com.babelqueue.connect.broker.rules.BrokerFacts;
-import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.model.BrokerFact;
+import com.babelqueue.connect.broker.model.BrokerFacts;
+import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.survey.QueueFacts;
 import com.babelqueue.connect.broker.survey.QueueFacts.State;
 import com.babelqueue.connect.broker.survey.SurveyResult;

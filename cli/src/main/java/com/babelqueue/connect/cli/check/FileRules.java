@@ -1,9 +1,9 @@
 package com.babelqueue.connect.cli.check;
 
+import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.JobIdLists;
-import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.SettingRules;
 import com.babelqueue.connect.broker.validation.MisreadValues;
 import com.babelqueue.connect.broker.validation.UnknownSettings;

@@ -1,8 +1,8 @@
 package com.babelqueue.connect.cli.check;
 
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.cli.connector.KafkaDefinitions;
 import com.babelqueue.connect.cli.console.Secrets;
 import com.babelqueue.connect.cli.worker.Worker;

@@ -1,8 +1,8 @@
 package com.babelqueue.connect.cli.check;
 
-import static com.babelqueue.connect.broker.rules.BrokerFact.NAMESPACE_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.NAMESPACE_KEY;
 
-import com.babelqueue.connect.broker.rules.BrokerFacts;
+import com.babelqueue.connect.broker.model.BrokerFacts;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;

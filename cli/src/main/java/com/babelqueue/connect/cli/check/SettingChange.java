@@ -1,6 +1,6 @@
 package com.babelqueue.connect.cli.check;
 
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.cli.console.Secrets;
 import com.babelqueue.connect.cli.worker.Worker;
 import java.util.List;

@@ -1,13 +1,13 @@
 package com.babelqueue.connect.cli.check;
 
-import static com.babelqueue.connect.broker.rules.BrokerFact.DEAD_LETTER_KEY;
-import static com.babelqueue.connect.broker.rules.BrokerFact.PATTERN_KEY;
-import static com.babelqueue.connect.broker.rules.BrokerFact.SELECTOR_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.DEAD_LETTER_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.PATTERN_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.SELECTOR_KEY;
 
-import com.babelqueue.connect.broker.rules.BrokerFacts;
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.Keys;
-import com.babelqueue.connect.broker.rules.ParkedQueues;
+import com.babelqueue.connect.broker.model.BrokerFacts;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.model.ParkedQueues;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.config.WildcardPattern;
 import java.util.List;

@@ -1,10 +1,10 @@
 package com.babelqueue.connect.cli.check;
 
-import static com.babelqueue.connect.broker.rules.BrokerFact.EXCHANGE_KEY;
-import static com.babelqueue.connect.broker.rules.BrokerFact.ROUTING_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.EXCHANGE_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.ROUTING_KEY;
 
+import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.rules.Finding;
-import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.survey.QueueFacts;
 import com.babelqueue.connect.broker.survey.SurveyResult;
 import com.babelqueue.connect.cli.connector.ConnectorState;

@@ -1,16 +1,16 @@
 package com.babelqueue.connect.cli.connector;
 
-import static com.babelqueue.connect.broker.rules.BrokerFact.FRAME_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.FRAME_KEY;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.kafka.TopicState;
-import com.babelqueue.connect.broker.rules.BrokerFacts;
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.ConverterRules;
+import com.babelqueue.connect.broker.model.BrokerFacts;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Converters;
+import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.GroupRules;
-import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.console.Times;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
@@ -191,8 +191,8 @@ final class BacklogRules {
             || Stream.of(Keys.KEY_CONVERTER, Keys.VALUE_CONVERTER)
                 .map(sink::text)
                 .anyMatch(name ->
-                    !ConverterRules.isOne(name, "ByteArrayConverter")
-                        && !ConverterRules.isOne(name, "StringConverter")));
+                    !Converters.isOne(name, "ByteArrayConverter")
+                        && !Converters.isOne(name, "StringConverter")));
   }
 
   /**

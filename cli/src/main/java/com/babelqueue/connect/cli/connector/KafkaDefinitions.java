@@ -1,6 +1,6 @@
 package com.babelqueue.connect.cli.connector;
 
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Finding;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

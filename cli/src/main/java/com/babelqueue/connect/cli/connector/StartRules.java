@@ -1,8 +1,8 @@
 package com.babelqueue.connect.cli.connector;
 
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.rules.Finding;
-import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.config.NearestName;
 import com.babelqueue.connect.config.TopicTemplate;
 import java.util.ArrayList;

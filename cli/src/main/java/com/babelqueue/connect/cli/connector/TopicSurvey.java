@@ -3,9 +3,9 @@ package com.babelqueue.connect.cli.connector;
 import static com.babelqueue.connect.broker.rules.ProducerSettings.COMPRESSION;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.Keys;
-import com.babelqueue.connect.broker.rules.SourceTopics;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.model.SourceTopics;
 import com.babelqueue.connect.broker.survey.QueueFacts;
 import com.babelqueue.connect.broker.survey.QueueFacts.State;
 import com.babelqueue.connect.broker.survey.QueueSurvey;

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.cli.init;
 
-import com.babelqueue.connect.broker.rules.BrokerFacts;
+import com.babelqueue.connect.broker.model.BrokerFacts;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.TextFile;
 import com.babelqueue.connect.cli.migration.Difference;

@@ -1,10 +1,10 @@
 package com.babelqueue.connect.cli.init;
 
-import com.babelqueue.connect.broker.rules.BrokerFact;
-import com.babelqueue.connect.broker.rules.BrokerFacts;
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.model.BrokerFact;
+import com.babelqueue.connect.broker.model.BrokerFacts;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.rules.DemandRules;
-import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.SourceSettingRules;
 import com.babelqueue.connect.broker.rules.StarterSettings;
 import com.babelqueue.connect.cli.connector.ConnectorState;

@@ -2,11 +2,11 @@ package com.babelqueue.connect.cli.init;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.TopicState;
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.model.SourceTopics;
 import com.babelqueue.connect.broker.rules.ConsumerSettings;
-import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.ProducerSettings;
-import com.babelqueue.connect.broker.rules.SourceTopics;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.connector.ProducerTip;
 import com.babelqueue.connect.cli.console.CommandFailure;

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.cli.migration;
 
-import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.model.Keys;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.cli.migration;
 
-import com.babelqueue.connect.broker.rules.ConverterRules;
-import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.model.Converters;
+import com.babelqueue.connect.broker.model.Keys;
 import java.util.List;
 import java.util.Map;
 
@@ -71,13 +71,13 @@ enum Converter {
       conversion.askFor(
           setting + ".schema.registry.url", "URL", setting + " needs the schema registry.");
     }
-    if (ConverterRules.isOne(type, "ByteArrayConverter")) {
+    if (Converters.isOne(type, "ByteArrayConverter")) {
       return BYTES;
     }
-    if (ConverterRules.isOne(type, "StringConverter")) {
+    if (Converters.isOne(type, "StringConverter")) {
       return TEXT;
     }
-    return ConverterRules.isOne(type, "JsonConverter")
+    return Converters.isOne(type, "JsonConverter")
             && conversion.get(setting + ".schemas.enable").equalsIgnoreCase("false")
         ? JSON
         : WITH_SCHEMA;
@@ -114,7 +114,7 @@ enum Converter {
    * transcodes on purpose, and must stay.
    */
   private static boolean decodesTextNeedlessly(Conversion sink) {
-    return ConverterRules.isOne(sink.get(VALUE), "StringConverter")
+    return Converters.isOne(sink.get(VALUE), "StringConverter")
         && sink.get("transforms").isEmpty()
         && sink.get(VALUE + ".converter.encoding").matches("(?i)|UTF-?8");
   }

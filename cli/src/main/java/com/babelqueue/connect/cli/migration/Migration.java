@@ -1,10 +1,10 @@
 package com.babelqueue.connect.cli.migration;
 
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.rules.ConverterDemands;
 import com.babelqueue.connect.broker.rules.DemandRules;
-import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import java.util.ArrayList;
 import java.util.HashMap;

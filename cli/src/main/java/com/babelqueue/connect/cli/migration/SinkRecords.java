@@ -1,6 +1,6 @@
 package com.babelqueue.connect.cli.migration;
 
-import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.model.Keys;
 
 /** Configures a converted sink to read records as the old sink did. Stateless. */
 final class SinkRecords {

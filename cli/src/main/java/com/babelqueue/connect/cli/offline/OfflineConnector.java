@@ -2,10 +2,10 @@ package com.babelqueue.connect.cli.offline;
 
 import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.ConnectionKeys;
-import com.babelqueue.connect.broker.rules.BrokerFacts;
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.model.BrokerFacts;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.rules.Finding;
-import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.connector.ValidationFindings;
 import com.babelqueue.connect.cli.console.Suggestion;

@@ -2,9 +2,9 @@ package com.babelqueue.connect.cli.preview;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.Keys;
-import com.babelqueue.connect.broker.rules.SourceTopics;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.model.SourceTopics;
 import com.babelqueue.connect.config.TopicTemplate;
 import java.util.List;
 import java.util.Map;

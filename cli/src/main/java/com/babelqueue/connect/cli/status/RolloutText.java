@@ -1,7 +1,7 @@
 package com.babelqueue.connect.cli.status;
 
 import com.babelqueue.connect.broker.metrics.TaskReport.Code;
-import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.console.Secrets;
 import java.util.Set;

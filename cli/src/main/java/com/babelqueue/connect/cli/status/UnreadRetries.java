@@ -2,7 +2,7 @@ package com.babelqueue.connect.cli.status;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
-import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.kafka.KafkaSession;

@@ -25,6 +25,7 @@ record Module(String path, Path directory) {
           "idempotency",
           "survey",
           "tls",
+          "model",
           "rules",
           "validation",
           "metrics",

@@ -52,7 +52,7 @@ class PackagesTest {
   private static final List<String> SOURCE =
       List.of("flow", "mapping", "offsets", "assignment", "engine");
   private static final List<String> COMMON =
-      List.of("tls", "metrics", "retry", "kafka", "rules", "idempotency", "validation");
+      List.of("tls", "metrics", "retry", "kafka", "model", "rules", "idempotency", "validation");
 
   @ParameterizedTest
   @ValueSource(strings = {"flow", "mapping", "offsets", "assignment"})
@@ -72,8 +72,9 @@ class PackagesTest {
     "retry,metrics tls",
     "kafka,retry tls",
     "idempotency,''",
-    "rules,kafka",
-    "validation,kafka rules tls"
+    "model,kafka",
+    "rules,kafka model",
+    "validation,kafka model rules tls"
   })
   void theConcernsThatBrokersShareHaveNoCycle(String concern, String allowed) {
     usesOnly("broker.", concern, COMMON, allowed);

@@ -134,7 +134,7 @@ final class BrokerRow {
   private Object view(Map<String, String> settings) throws ReflectiveOperationException {
     return connector
         .getClassLoader()
-        .loadClass("com.babelqueue.connect.broker.rules.ConnectorSettings")
+        .loadClass("com.babelqueue.connect.broker.model.ConnectorSettings")
         .getConstructor(Map.class)
         .newInstance(settings);
   }

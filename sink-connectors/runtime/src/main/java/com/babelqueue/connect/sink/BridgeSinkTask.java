@@ -10,7 +10,7 @@ import com.babelqueue.connect.broker.kafka.WorkerClients;
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.broker.metrics.MetricsRegistration;
 import com.babelqueue.connect.broker.metrics.WorkerMetrics;
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.DemandRules;
 import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.config.PluginVersion;

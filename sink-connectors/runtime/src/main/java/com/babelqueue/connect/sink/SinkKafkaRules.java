@@ -7,11 +7,11 @@ import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.TopicFacts;
 import com.babelqueue.connect.broker.kafka.TopicState;
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.ConverterRules;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Converters;
+import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.InputTopicRules;
-import com.babelqueue.connect.broker.rules.Keys;
 import com.babelqueue.connect.broker.rules.TopicRules;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.logging.EscapingLogger;
@@ -39,7 +39,7 @@ final class SinkKafkaRules {
     KafkaSettings kafka = parsed.kafka();
     kafka.check(problems::add);
     ReturnTopics.check(parsed, problems);
-    Optional<String> decoding = ConverterRules.firstDecoding(ConnectorSettings.of(parsed));
+    Optional<String> decoding = Converters.firstDecoding(ConnectorSettings.of(parsed));
     if (decoding.isPresent()) {
       refuseWhatNeedsBytes(parsed, decoding.get(), problems);
     } else if (kafka.isPresent()) {
@@ -123,7 +123,7 @@ final class SinkKafkaRules {
     }
     try (KafkaAdmin topics = KafkaAdmin.open(parsed.kafka(), parsed.connectorName() + "-check")) {
       Set<String> existing = topics.topics();
-      if (ConverterRules.firstDecoding(ConnectorSettings.of(parsed)).isPresent()) {
+      if (Converters.firstDecoding(ConnectorSettings.of(parsed)).isPresent()) {
         return;
       }
       // Unless topic checks are requested, only missing topics are refused, so skip describing

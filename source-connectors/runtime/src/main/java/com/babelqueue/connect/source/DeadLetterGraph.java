@@ -1,8 +1,8 @@
 package com.babelqueue.connect.source;
 
 import com.babelqueue.connect.broker.metrics.SkipReason;
-import com.babelqueue.connect.broker.rules.DelayQueueNames;
-import com.babelqueue.connect.broker.rules.ParkedQueues;
+import com.babelqueue.connect.broker.model.DelayQueueNames;
+import com.babelqueue.connect.broker.model.ParkedQueues;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

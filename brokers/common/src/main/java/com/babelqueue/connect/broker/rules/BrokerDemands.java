@@ -1,6 +1,12 @@
 package com.babelqueue.connect.broker.rules;
 
 import com.babelqueue.connect.broker.message.MessageFormat;
+import com.babelqueue.connect.broker.model.BrokerFact;
+import com.babelqueue.connect.broker.model.BrokerFacts;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Converters;
+import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.model.SourceTopics;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -94,7 +100,7 @@ final class BrokerDemands {
     return forOrder
         + (source.has(Keys.KEY_CONVERTER)
             ? ""
-            : " A key also needs key.converter, such as " + ConverterRules.BYTES + ".")
+            : " A key also needs key.converter, such as " + Converters.BYTES + ".")
         + " none sets no key, so in a topic with several partitions the groups lose their order";
   }
 

@@ -3,6 +3,8 @@ package com.babelqueue.connect.broker.rules;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Keys;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,5 +1,9 @@
 package com.babelqueue.connect.broker.rules;
 
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Converters;
+import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.model.TransformChain;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +74,7 @@ public final class ConverterDemands {
    * Whether decimals would be Base64, which a consumer cannot recognize or scale without a schema.
    */
   private static boolean lacksDecimalFormat(ConnectorSettings source) {
-    return ConverterRules.isOne(source.text(VALUE), "JsonConverter")
+    return Converters.isOne(source.text(VALUE), "JsonConverter")
         && source.is(VALUE + ".schemas.enable", "false")
         && !source.has(DECIMAL_FORMAT);
   }

@@ -1,9 +1,26 @@
 package com.babelqueue.connect.broker.rules;
 
+import static com.babelqueue.connect.broker.model.Converters.BYTES;
+import static com.babelqueue.connect.broker.model.Converters.BYTE_ARRAY;
+import static com.babelqueue.connect.broker.model.Converters.ENCODING;
+import static com.babelqueue.connect.broker.model.Converters.FRAMING_CONVERTERS;
+import static com.babelqueue.connect.broker.model.Converters.KEYS;
+import static com.babelqueue.connect.broker.model.Converters.STRING;
+import static com.babelqueue.connect.broker.model.Converters.TEXT;
+import static com.babelqueue.connect.broker.model.Converters.firstDecoding;
+import static com.babelqueue.connect.broker.model.Converters.isGlue;
+import static com.babelqueue.connect.broker.model.Converters.isOne;
+import static com.babelqueue.connect.broker.model.Converters.isUtf8;
+import static com.babelqueue.connect.broker.model.Converters.uses;
 import static com.babelqueue.connect.broker.rules.Finding.refusal;
 import static com.babelqueue.connect.broker.rules.Finding.warning;
 
-import com.babelqueue.connect.broker.rules.TransformChain.Value;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.model.Trait;
+import com.babelqueue.connect.broker.model.TransformChain;
+import com.babelqueue.connect.broker.model.TransformChain.Step;
+import com.babelqueue.connect.broker.model.TransformChain.Value;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,12 +39,6 @@ public final class ConverterRules {
   private static final String VALUE = Keys.VALUE_CONVERTER;
   private static final String HEADERS = Keys.HEADER_CONVERTER;
 
-  /** The keys of a connector's converters. */
-  public static final List<String> KEYS = List.of(VALUE, KEY, HEADERS);
-
-  static final String BYTES = "org.apache.kafka.connect.converters.ByteArrayConverter";
-  private static final String TEXT = "org.apache.kafka.connect.storage.StringConverter";
-
   /** Stands in for a converter that no rule knows. */
   private static final String UNKNOWN = "?";
 
@@ -44,14 +55,6 @@ public final class ConverterRules {
           "FloatConverter",
           "BooleanConverter",
           "SimpleHeaderConverter");
-
-  /** Converters that wrap bytes in a format of their own. */
-  private static final List<String> FRAMING_CONVERTERS =
-      List.of("JsonConverter", "AvroConverter", "ProtobufConverter", "JsonSchemaConverter");
-
-  private static final String ENCODING = VALUE + ".converter.encoding";
-  private static final String BYTE_ARRAY = "ByteArrayConverter";
-  private static final String STRING = "StringConverter";
 
   private ConverterRules() {}
 
@@ -84,7 +87,8 @@ public final class ConverterRules {
   private static void sourceChain(ConnectorSettings settings, List<Finding> problems) {
     TransformChain chain = settings.transforms();
     Value value =
-        chain.follow(
+        follow(
+            chain,
             uses(settings, VALUE, STRING) && !chain.changesBody() ? Value.TEXT : Value.BYTES,
             problems);
     boolean fields = value == Value.MAP || value == Value.STRUCT;
@@ -116,7 +120,7 @@ public final class ConverterRules {
     }
     boolean bytes = uses(settings, HEADERS, BYTE_ARRAY);
     if (bytes || uses(settings, HEADERS, STRING, "SimpleHeaderConverter")) {
-      chain.checkHeaders(bytes, problems);
+      checkHeaders(chain.steps(), bytes, problems);
       String format = settings.text(Keys.HEADERS_FORMAT).toLowerCase(Locale.ROOT);
       if (bytes ? format.equals("text") || format.equals("typed") : format.equals("bytes")) {
         problems.add(
@@ -131,13 +135,9 @@ public final class ConverterRules {
   private static List<Finding> sinkChain(ConnectorSettings settings) {
     List<Finding> problems = new ArrayList<>();
     if (uses(settings, VALUE, BYTE_ARRAY, STRING)) {
-      settings.transforms().follow(Value.BYTES, problems);
+      follow(settings.transforms(), Value.BYTES, problems);
     }
     return problems;
-  }
-
-  private static boolean uses(ConnectorSettings settings, String setting, String... converters) {
-    return Stream.of(converters).anyMatch(name -> isOne(settings.text(setting), name));
   }
 
   public static List<Finding> sink(ConnectorSettings settings) {
@@ -165,56 +165,6 @@ public final class ConverterRules {
       }
     }
     return problems;
-  }
-
-  /**
-   * Returns the first converter setting that decodes a sink's records. The sink then lacks the
-   * original bytes, so only Connect can write such a record back to Kafka.
-   */
-  public static Optional<String> firstDecoding(ConnectorSettings settings) {
-    return KEYS.stream()
-        .filter(setting -> settings.has(setting) && !uses(settings, setting, BYTE_ARRAY))
-        .findFirst();
-  }
-
-  /**
-   * Whether the value converter wraps even byte arrays in its own format, as an Avro converter
-   * does.
-   */
-  public static boolean isTyped(ConnectorSettings settings) {
-    // An unknown converter is assumed to wrap bytes only if transforms change the body. Otherwise
-    // that converter already receives bytes for ordinary records, as well as for dead letters.
-    return settings.has(VALUE)
-        && !uses(settings, VALUE, BYTE_ARRAY, STRING)
-        && (settings.transforms().changesBody()
-            || uses(settings, VALUE, FRAMING_CONVERTERS.toArray(String[]::new)));
-  }
-
-  /**
-   * Whether a setting names a converter by its class or by a Connect alias, such as JsonConverter
-   * or Json.
-   *
-   * @param setting the value, stripped
-   * @param converter the class's simple name
-   */
-  public static boolean isOne(String setting, String converter) {
-    return setting.endsWith(converter)
-        || converter.equals(setting + "Converter")
-        || converter.equals(setting + "HeaderConverter");
-  }
-
-  /**
-   * Whether the value converter may write a byte array's {@code toString()}, as StringConverter
-   * does.
-   */
-  public static boolean mayWriteAddresses(ConnectorSettings settings) {
-    return !uses(settings, VALUE, BYTE_ARRAY)
-        && !uses(settings, VALUE, FRAMING_CONVERTERS.toArray(String[]::new));
-  }
-
-  /** Whether the value converter is AWS Glue's for Avro, which can write only Avro records. */
-  public static boolean isGlue(ConnectorSettings settings) {
-    return uses(settings, VALUE, "AWSKafkaAvroConverter");
   }
 
   /** Warns of settings that work, but may lose or change records. */
@@ -280,7 +230,7 @@ public final class ConverterRules {
       ConverterDemands.decimalsWarning(settings).ifPresent(warnings::add);
       return warnings;
     }
-    for (TransformChain.Step step : settings.transforms().steps()) {
+    for (Step step : settings.transforms().steps()) {
       if (step.makesDeadLetters() && !step.isForeign()) {
         String setting = step.prefix() + "behavior";
         warnings.add(
@@ -312,13 +262,6 @@ public final class ConverterRules {
     }
     return Optional.of(
         Finding.note(VALUE, change, "To send bodies unchanged, set " + VALUE + "=" + BYTES));
-  }
-
-  /**
-   * Whether StringConverter has its default encoding; any other encoding is taken as intentional.
-   */
-  private static boolean isUtf8(ConnectorSettings settings) {
-    return settings.text(ENCODING, "UTF-8").matches("(?i)UTF-?8");
   }
 
   private static void glue(ConnectorSettings settings, List<Finding> warnings) {
@@ -432,5 +375,51 @@ public final class ConverterRules {
                     setting,
                     setting + " is not set, and the worker's default converter may change the data",
                     "")));
+  }
+
+  /**
+   * Returns the value's type after the transforms.
+   *
+   * @param problems receives a refusal for each transform that cannot work on its input
+   */
+  private static Value follow(TransformChain chain, Value first, List<Finding> problems) {
+    Value value = first;
+    for (Step step : chain.steps()) {
+      if (step.has(Trait.NEEDS_FIELDS) && (value == Value.BYTES || value == Value.TEXT)) {
+        problems.add(
+            refusal(
+                step.prefix() + "type",
+                step.name() + " needs a map or Struct and would fail on every record",
+                "put " + TransformChain.OUR_PACKAGE + "ParseJson before it"));
+      }
+      value = step.apply(value);
+    }
+    return value;
+  }
+
+  /** Reports transforms whose headers the converter cannot write. */
+  private static void checkHeaders(List<Step> steps, boolean takesBytes, List<Finding> problems) {
+    // Iterates backwards, since a later transform may drop or convert the headers.
+    for (int i = steps.size() - 1; i >= 0 && !steps.get(i).has(Trait.MAY_DROP_HEADERS); i--) {
+      Step step = steps.get(i);
+      if (takesBytes && step.has(Trait.ADDS_TYPED_HEADER)) {
+        problems.add(
+            refusal(
+                step.prefix() + "type",
+                step.name()
+                    + " adds a header that ByteArrayConverter cannot write, so every record would fail",
+                "set header.converter to org.apache.kafka.connect.storage.StringConverter"));
+      } else if (step.has(Trait.ADDS_OUR_HEADERS)
+          && step.is("header.type", "string", "bytes") != takesBytes) {
+        String setting = step.prefix() + "header.type";
+        problems.add(
+            refusal(
+                setting,
+                step.name()
+                    + " writes headers of a type that header.converter "
+                    + (takesBytes ? "fails on" : "would garble"),
+                "set " + setting + (takesBytes ? "=bytes" : "=string")));
+      }
+    }
   }
 }

@@ -1,7 +1,9 @@
 package com.babelqueue.connect.broker.rules;
 
 import com.babelqueue.connect.broker.message.MessageFormat;
-import com.babelqueue.connect.broker.rules.TransformChain.Step;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.model.TransformChain.Step;
 import java.util.Optional;
 import java.util.stream.Stream;
 

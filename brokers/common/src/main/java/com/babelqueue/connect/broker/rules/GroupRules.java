@@ -1,6 +1,8 @@
 package com.babelqueue.connect.broker.rules;
 
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.TransformChain;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

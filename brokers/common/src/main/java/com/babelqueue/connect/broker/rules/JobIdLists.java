@@ -1,5 +1,7 @@
 package com.babelqueue.connect.broker.rules;
 
+import com.babelqueue.connect.broker.model.BrokerFacts;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,8 @@
 package com.babelqueue.connect.broker.rules;
 
-import com.babelqueue.connect.broker.rules.TransformChain.Step;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Trait;
+import com.babelqueue.connect.broker.model.TransformChain.Step;
 import com.babelqueue.connect.transforms.ParsedSchema;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,9 @@
 package com.babelqueue.connect.broker.rules;
 
-import com.babelqueue.connect.broker.rules.TransformChain.Step;
-import com.babelqueue.connect.broker.rules.TransformChain.Value;
+import com.babelqueue.connect.broker.model.Trait;
+import com.babelqueue.connect.broker.model.TransformChain;
+import com.babelqueue.connect.broker.model.TransformChain.Step;
+import com.babelqueue.connect.broker.model.TransformChain.Value;
 import java.util.List;
 import java.util.Set;
 

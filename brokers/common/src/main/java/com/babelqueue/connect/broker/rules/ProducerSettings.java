@@ -3,6 +3,9 @@ package com.babelqueue.connect.broker.rules;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.model.SourceTopics;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -22,7 +25,7 @@ import java.util.Optional;
  * release that memory.
  */
 public final class ProducerSettings {
-  public static final String PREFIX = "producer.override.";
+  public static final String PREFIX = Keys.PRODUCER_OVERRIDE;
   public static final String BATCH_SIZE = PREFIX + "batch.size";
   public static final String COMPRESSION = PREFIX + "compression.type";
   static final String LINGER = PREFIX + "linger.ms";

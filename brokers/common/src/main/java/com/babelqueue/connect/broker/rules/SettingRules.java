@@ -1,9 +1,11 @@
 package com.babelqueue.connect.broker.rules;
 
-import static com.babelqueue.connect.broker.rules.BrokerFact.OFFSET_GUARANTEE;
+import static com.babelqueue.connect.broker.model.BrokerFact.OFFSET_GUARANTEE;
 
 import com.babelqueue.connect.broker.HeaderFilter;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.config.TopicTemplate;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,9 @@
 package com.babelqueue.connect.broker.rules;
 
-import com.babelqueue.connect.broker.rules.TransformChain.Step;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.model.SourceTopics;
+import com.babelqueue.connect.broker.model.TransformChain.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,11 @@
 package com.babelqueue.connect.broker.rules;
 
+import com.babelqueue.connect.broker.model.BrokerFact;
+import com.babelqueue.connect.broker.model.BrokerFacts;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Converters;
+import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.model.SourceTopics;
 import com.babelqueue.connect.config.TopicTemplate;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,7 +37,7 @@ public final class StarterSettings {
     this.settings = settings;
     this.chosen = chosen;
     add(Keys.TASKS_MAX, "1");
-    for (String key : ConverterRules.KEYS) {
+    for (String key : Converters.KEYS) {
       if (lacks(key)) {
         ConverterRules.suitable(settings, key)
             .ifPresentOrElse(

@@ -2,6 +2,8 @@ package com.babelqueue.connect.broker.rules;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.SourceTopics;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -3,6 +3,7 @@ package com.babelqueue.connect.broker.rules;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
+import com.babelqueue.connect.broker.model.Keys;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

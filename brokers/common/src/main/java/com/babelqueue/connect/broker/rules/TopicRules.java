@@ -11,6 +11,10 @@ import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.kafka.TopicFacts;
 import com.babelqueue.connect.broker.kafka.TopicFacts.Lookup;
 import com.babelqueue.connect.broker.kafka.TopicState;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Converters;
+import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.model.SourceTopics;
 import com.babelqueue.connect.broker.rules.Finding.Severity;
 import com.babelqueue.connect.config.NearestName;
 import java.util.ArrayList;
@@ -84,7 +88,7 @@ public final class TopicRules {
 
   private static List<WrittenTopic> retryAndDeadLetterTopics(ConnectorSettings sink, String topic) {
     List<WrittenTopic> written = new ArrayList<>();
-    if (sink.has(KafkaSettings.BOOTSTRAP_SERVERS) && ConverterRules.firstDecoding(sink).isEmpty()) {
+    if (sink.has(KafkaSettings.BOOTSTRAP_SERVERS) && Converters.firstDecoding(sink).isEmpty()) {
       String work = RetryTopic.workTopicOf(topic);
       String letters =
           RetryTopic.deadLetterTopicOfSink(

@@ -1,7 +1,12 @@
 package com.babelqueue.connect.broker.rules;
 
 import com.babelqueue.connect.broker.message.MessageFormat;
-import com.babelqueue.connect.broker.rules.TransformChain.Step;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Converters;
+import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.model.Trait;
+import com.babelqueue.connect.broker.model.TransformChain;
+import com.babelqueue.connect.broker.model.TransformChain.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -95,7 +100,7 @@ final class TransformDemands {
                 Keys.HEADER_CONVERTER,
                 "header.converter must be set beside %sheader.type=bytes, since Connect's default converter writes such headers in Base64"
                     .formatted(step.prefix()),
-                "Set header.converter=" + ConverterRules.BYTES + "."));
+                "Set header.converter=" + Converters.BYTES + "."));
   }
 
   private static Demand poisonPolicy(Step step) {

@@ -5,7 +5,7 @@ import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
-import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.model.Keys;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.broker.validation;
 
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.tls.PemText;
 import java.util.List;
 import java.util.Map;

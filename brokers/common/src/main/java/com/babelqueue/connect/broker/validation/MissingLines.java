@@ -2,9 +2,9 @@ package com.babelqueue.connect.broker.validation;
 
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.NativeText;
-import com.babelqueue.connect.broker.rules.BrokerFacts;
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.ConverterRules;
+import com.babelqueue.connect.broker.model.BrokerFacts;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Converters;
 import com.babelqueue.connect.broker.rules.DemandRules;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.GroupRules;
@@ -34,7 +34,7 @@ final class MissingLines {
    */
   static void offer(Config checked, ConnectorSettings posted, BooleanSupplier hasSessions) {
     Map<String, String> sessions = forSessions(posted);
-    List<String> missing = new ArrayList<>(ConverterRules.KEYS);
+    List<String> missing = new ArrayList<>(Converters.KEYS);
     missing.removeIf(posted::has);
     missing.addAll(DemandRules.missing(posted));
     missing.addAll(sessions.keySet());

@@ -3,7 +3,7 @@ package com.babelqueue.connect.broker.validation;
 import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
-import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.model.Keys;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;

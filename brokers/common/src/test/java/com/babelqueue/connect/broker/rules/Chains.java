@@ -1,5 +1,7 @@
 package com.babelqueue.connect.broker.rules;
 
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Keys;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -2,6 +2,8 @@ package com.babelqueue.connect.broker.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Converters;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -110,7 +112,7 @@ class ConverterRulesTest {
     "org.apache.kafka.connect.json.JsonConverter, true"
   })
   void withoutTransformsOnlyAKnownFormatIsTyped(String converter, boolean typed) {
-    assertThat(ConverterRules.isTyped(new ConnectorSettings(Map.of("value.converter", converter))))
+    assertThat(Converters.isTyped(new ConnectorSettings(Map.of("value.converter", converter))))
         .isEqualTo(typed);
   }
 

@@ -2,6 +2,7 @@ package com.babelqueue.connect.broker.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.model.ConnectorSettings;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;

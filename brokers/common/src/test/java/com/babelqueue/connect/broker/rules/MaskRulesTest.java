@@ -4,6 +4,7 @@ import static com.babelqueue.connect.broker.rules.Chains.refusals;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import com.babelqueue.connect.broker.model.ConnectorSettings;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

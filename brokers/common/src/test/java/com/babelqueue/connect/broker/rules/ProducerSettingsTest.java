@@ -2,6 +2,8 @@ package com.babelqueue.connect.broker.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Keys;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

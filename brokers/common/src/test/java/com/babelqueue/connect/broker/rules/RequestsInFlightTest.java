@@ -3,6 +3,7 @@ package com.babelqueue.connect.broker.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.kafka.WorkerVersion;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

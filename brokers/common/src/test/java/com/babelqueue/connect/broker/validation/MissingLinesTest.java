@@ -3,7 +3,7 @@ package com.babelqueue.connect.broker.validation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.ConfigErrors;
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.DemandRules;
 import com.babelqueue.connect.broker.rules.Finding;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.message.MessageProperty;
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.SettingRules;
 import com.babelqueue.connect.transforms.ContentMatches;

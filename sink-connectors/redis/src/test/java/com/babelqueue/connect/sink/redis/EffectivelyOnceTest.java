@@ -3,7 +3,7 @@ package com.babelqueue.connect.sink.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.SettingRules;
 import java.util.Collections;

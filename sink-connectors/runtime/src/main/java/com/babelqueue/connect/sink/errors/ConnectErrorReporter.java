@@ -1,8 +1,8 @@
 package com.babelqueue.connect.sink.errors;
 
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.SinkConfig;

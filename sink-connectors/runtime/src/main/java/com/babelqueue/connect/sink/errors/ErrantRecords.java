@@ -2,9 +2,9 @@ package com.babelqueue.connect.sink.errors;
 
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.broker.metrics.UndeliveredRun.Outcome;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Converters;
 import com.babelqueue.connect.broker.retry.RepeatedWarnings;
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.OffsetTracker;
@@ -106,7 +106,7 @@ public final class ErrantRecords {
 
   /** Whether a converter decodes the records, so that only Connect still has their bytes. */
   static boolean decodes(SinkConfig config) {
-    return ConverterRules.firstDecoding(ConnectorSettings.of(config)).isPresent();
+    return Converters.firstDecoding(ConnectorSettings.of(config)).isPresent();
   }
 
   /**

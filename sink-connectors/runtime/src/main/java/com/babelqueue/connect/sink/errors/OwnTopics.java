@@ -1,8 +1,8 @@
 package com.babelqueue.connect.sink.errors;
 
 import com.babelqueue.connect.broker.kafka.RetryTopic;
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.sink.SinkConfig;
 import java.util.Collection;

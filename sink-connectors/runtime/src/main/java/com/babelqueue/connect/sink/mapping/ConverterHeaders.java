@@ -1,8 +1,8 @@
 package com.babelqueue.connect.sink.mapping;
 
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.ConverterRules;
-import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Converters;
+import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.sink.SinkConfig;
 import java.util.List;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -27,8 +27,8 @@ final class ConverterHeaders {
   private static boolean decodes(SinkConfig config, String setting) {
     String converter = ConnectorSettings.of(config).text(setting);
     return !converter.isEmpty()
-        && !ConverterRules.isOne(converter, "ByteArrayConverter")
-        && !ConverterRules.isOne(converter, "StringConverter");
+        && !Converters.isOne(converter, "ByteArrayConverter")
+        && !Converters.isOne(converter, "StringConverter");
   }
 
   /**

@@ -1,8 +1,8 @@
 package com.babelqueue.connect.sink.mapping;
 
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.TransformChain;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.TransformChain;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.sink.SinkConfig;
 import com.babelqueue.connect.sink.settings.TemplateVariables;

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.sink.sending;
 
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.sink.SinkConfig;
 import java.time.Duration;
 

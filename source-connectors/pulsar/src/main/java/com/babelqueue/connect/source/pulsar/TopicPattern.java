@@ -4,10 +4,10 @@ import static com.babelqueue.connect.source.settings.WildcardSettings.EXCLUDE;
 import static com.babelqueue.connect.source.settings.WildcardSettings.INCLUDE_DEAD_LETTERS;
 
 import com.babelqueue.connect.broker.metrics.SkipReason;
+import com.babelqueue.connect.broker.model.ParkedQueues;
 import com.babelqueue.connect.broker.pulsar.PulsarTopic;
 import com.babelqueue.connect.broker.pulsar.internal.TopicWatch;
 import com.babelqueue.connect.broker.rules.Finding;
-import com.babelqueue.connect.broker.rules.ParkedQueues;
 import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.config.WildcardPattern;

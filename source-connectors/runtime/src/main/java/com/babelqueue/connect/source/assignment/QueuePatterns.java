@@ -2,7 +2,7 @@ package com.babelqueue.connect.source.assignment;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.metrics.SkipReason;
-import com.babelqueue.connect.broker.rules.ParkedQueues;
+import com.babelqueue.connect.broker.model.ParkedQueues;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.config.NameList;
 import com.babelqueue.connect.config.WildcardPattern;

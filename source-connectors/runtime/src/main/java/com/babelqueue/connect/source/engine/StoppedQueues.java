@@ -1,6 +1,6 @@
 package com.babelqueue.connect.source.engine;
 
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.engine.InFlightMessage.State;

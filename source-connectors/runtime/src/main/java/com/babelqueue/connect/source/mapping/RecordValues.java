@@ -1,8 +1,8 @@
 package com.babelqueue.connect.source.mapping;
 
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.ConverterRules;
-import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Converters;
+import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.envelope.Refusal;
 import com.babelqueue.connect.logging.ConnectErrors;
@@ -63,11 +63,11 @@ final class RecordValues {
 
   RecordValues(SourceConfig config) {
     ConnectorSettings settings = ConnectorSettings.of(config);
-    this.textLetters = ConverterRules.isOne(settings.text(Keys.VALUE_CONVERTER), "StringConverter");
+    this.textLetters = Converters.isOne(settings.text(Keys.VALUE_CONVERTER), "StringConverter");
     this.textRecords = textLetters && !settings.transforms().changesBody();
-    this.mayWriteToString = ConverterRules.mayWriteAddresses(settings);
-    this.wrapsLetters = ConverterRules.isGlue(settings);
-    this.typed = ConverterRules.isTyped(settings);
+    this.mayWriteToString = Converters.mayWriteAddresses(settings);
+    this.wrapsLetters = Converters.isGlue(settings);
+    this.typed = Converters.isTyped(settings);
   }
 
   /**

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.source.offsets;
 
-import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.settings.ExactlyOnceSettings;
 import com.babelqueue.connect.source.settings.ExactlyOnceSettings.IdenticalMessages;

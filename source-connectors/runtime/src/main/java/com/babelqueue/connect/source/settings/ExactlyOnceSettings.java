@@ -1,6 +1,6 @@
 package com.babelqueue.connect.source.settings;
 
-import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.config.Setting;
 import java.util.HashMap;
 import java.util.Map;

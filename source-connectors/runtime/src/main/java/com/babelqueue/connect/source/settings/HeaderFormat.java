@@ -3,7 +3,7 @@ package com.babelqueue.connect.source.settings;
 import com.babelqueue.connect.broker.ExactText;
 import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.message.LabeledValue;
-import com.babelqueue.connect.broker.rules.ConverterRules;
+import com.babelqueue.connect.broker.model.Converters;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.Date;
@@ -63,13 +63,13 @@ public enum HeaderFormat {
       return this;
     }
     String name = converter == null ? "" : converter.strip();
-    if (ConverterRules.isOne(name, "ByteArrayConverter")) {
+    if (Converters.isOne(name, "ByteArrayConverter")) {
       return BYTES;
     }
     boolean text =
         name.isEmpty()
-            || ConverterRules.isOne(name, "StringConverter")
-            || ConverterRules.isOne(name, "SimpleHeaderConverter");
+            || Converters.isOne(name, "StringConverter")
+            || Converters.isOne(name, "SimpleHeaderConverter");
     return text ? TEXT : TYPED;
   }
 

@@ -2,7 +2,7 @@ package com.babelqueue.connect.source.settings;
 
 import com.babelqueue.connect.broker.message.BodyPath;
 import com.babelqueue.connect.broker.message.MessageProperty;
-import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.config.Choices;
 import com.babelqueue.connect.envelope.MemberPath;

@@ -2,9 +2,9 @@ package com.babelqueue.connect.source.watch;
 
 import com.babelqueue.connect.broker.kafka.WorkerVersion;
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
-import com.babelqueue.connect.broker.rules.ConnectorSettings;
-import com.babelqueue.connect.broker.rules.ConverterRules;
-import com.babelqueue.connect.broker.rules.Keys;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Converters;
+import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.SourceConfig.DroppedRecords;
@@ -81,12 +81,12 @@ public final class RecordWatch {
     ConnectorSettings settings = ConnectorSettings.of(config);
     this.tracking = tracking;
     this.tolerant = settings.toleratesErrors();
-    boolean mayGarble = ConverterRules.mayWriteAddresses(settings);
+    boolean mayGarble = Converters.mayWriteAddresses(settings);
     this.mayWriteToString = mayGarble && !settings.transforms().endsInText();
     this.followsRecords =
         tolerant
             || (mayGarble && config.hasTransforms())
-            || ConverterRules.isGlue(settings)
+            || Converters.isGlue(settings)
             || (!config.hasTransforms() && maySkipUncounted());
     this.drops = config.droppedRecords();
     this.hasExplicitDropPolicy = settings.has(Keys.DROPPED_RECORDS);

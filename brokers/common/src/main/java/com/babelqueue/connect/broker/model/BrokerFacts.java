@@ -1,4 +1,4 @@
-package com.babelqueue.connect.broker.rules;
+package com.babelqueue.connect.broker.model;
 
 import static com.babelqueue.connect.broker.message.MessageProperty.APP_ID;
 import static com.babelqueue.connect.broker.message.MessageProperty.BODY_KIND;
@@ -16,26 +16,26 @@ import static com.babelqueue.connect.broker.message.MessageProperty.TIMESTAMP;
 import static com.babelqueue.connect.broker.message.MessageProperty.TO;
 import static com.babelqueue.connect.broker.message.MessageProperty.TTL_MS;
 import static com.babelqueue.connect.broker.message.MessageProperty.TYPE;
-import static com.babelqueue.connect.broker.rules.BrokerFact.BINDINGS_KEY;
-import static com.babelqueue.connect.broker.rules.BrokerFact.DEAD_LETTER_KEY;
-import static com.babelqueue.connect.broker.rules.BrokerFact.DEFAULT_SUBSCRIPTION;
-import static com.babelqueue.connect.broker.rules.BrokerFact.DELETE_KEY;
-import static com.babelqueue.connect.broker.rules.BrokerFact.EXCHANGE_KEY;
-import static com.babelqueue.connect.broker.rules.BrokerFact.FRAME_KEY;
-import static com.babelqueue.connect.broker.rules.BrokerFact.KEEPS_REJECTED_KEY;
-import static com.babelqueue.connect.broker.rules.BrokerFact.NAMESPACE_KEY;
-import static com.babelqueue.connect.broker.rules.BrokerFact.OFFSET_GUARANTEE;
-import static com.babelqueue.connect.broker.rules.BrokerFact.PATTERN_KEY;
-import static com.babelqueue.connect.broker.rules.BrokerFact.PUSH_KEY;
-import static com.babelqueue.connect.broker.rules.BrokerFact.READS_GROUPS_KEY;
-import static com.babelqueue.connect.broker.rules.BrokerFact.READS_GROUPS_VALUE;
-import static com.babelqueue.connect.broker.rules.BrokerFact.REMOVE_COMMAND;
-import static com.babelqueue.connect.broker.rules.BrokerFact.ROUTING_KEY;
-import static com.babelqueue.connect.broker.rules.BrokerFact.SELECTOR_KEY;
-import static com.babelqueue.connect.broker.rules.BrokerFact.STREAM_KEY;
-import static com.babelqueue.connect.broker.rules.BrokerFact.STREAM_VALUE;
-import static com.babelqueue.connect.broker.rules.BrokerFact.SUBSCRIPTION_KEY;
-import static com.babelqueue.connect.broker.rules.BrokerFact.UNBIND_COMMAND;
+import static com.babelqueue.connect.broker.model.BrokerFact.BINDINGS_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.DEAD_LETTER_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.DEFAULT_SUBSCRIPTION;
+import static com.babelqueue.connect.broker.model.BrokerFact.DELETE_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.EXCHANGE_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.FRAME_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.KEEPS_REJECTED_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.NAMESPACE_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.OFFSET_GUARANTEE;
+import static com.babelqueue.connect.broker.model.BrokerFact.PATTERN_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.PUSH_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.READS_GROUPS_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.READS_GROUPS_VALUE;
+import static com.babelqueue.connect.broker.model.BrokerFact.REMOVE_COMMAND;
+import static com.babelqueue.connect.broker.model.BrokerFact.ROUTING_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.SELECTOR_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.STREAM_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.STREAM_VALUE;
+import static com.babelqueue.connect.broker.model.BrokerFact.SUBSCRIPTION_KEY;
+import static com.babelqueue.connect.broker.model.BrokerFact.UNBIND_COMMAND;
 
 import com.babelqueue.connect.broker.message.MessageProperty;
 import java.util.List;
@@ -351,7 +351,7 @@ public record BrokerFacts(
    * Returns the sink setting that overrides a property's native field: "" if there is no such
    * setting, null if the broker has no such field.
    */
-  @Nullable String fieldKey(MessageProperty property) {
+  public @Nullable String fieldKey(MessageProperty property) {
     return fields.contains(property) ? "" : fieldKeys.get(property);
   }
 

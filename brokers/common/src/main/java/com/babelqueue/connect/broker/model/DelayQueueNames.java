@@ -1,4 +1,4 @@
-package com.babelqueue.connect.broker.rules;
+package com.babelqueue.connect.broker.model;
 
 import java.util.regex.Pattern;
 

@@ -1,4 +1,4 @@
-package com.babelqueue.connect.broker.rules;
+package com.babelqueue.connect.broker.model;
 
 /**
  * An optional entry in a broker's {@link BrokerFacts}: a setting's key, a value or a command that

@@ -1,7 +1,7 @@
-package com.babelqueue.connect.broker.rules;
+package com.babelqueue.connect.broker.model;
 
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
-import com.babelqueue.connect.broker.rules.TransformChain.Step;
+import com.babelqueue.connect.broker.model.TransformChain.Step;
 import com.babelqueue.connect.config.TopicTemplate;
 import java.util.Collection;
 import java.util.List;
@@ -56,7 +56,7 @@ public final class SourceTopics {
     return settings.has(KafkaSettings.BOOTSTRAP_SERVERS) && !settings.transforms().renames();
   }
 
-  boolean areKeyless() {
+  public boolean areKeyless() {
     return !settings.hasKey() && !settings.transforms().maySetKey();
   }
 
@@ -65,7 +65,7 @@ public final class SourceTopics {
    * after another.
    */
   public boolean maySpread() {
-    return !areKeyless() || settings.has(ProducerSettings.PREFIX + "partitioner.class");
+    return !areKeyless() || settings.has(Keys.PRODUCER_OVERRIDE + "partitioner.class");
   }
 
   public boolean areCreated() {
@@ -85,7 +85,7 @@ public final class SourceTopics {
   }
 
   /** Whether the {@link #named} topics are all that the source writes. */
-  boolean areAllNamed(Collection<String> queues) {
+  public boolean areAllNamed(Collection<String> queues) {
     // Another project's transform may choose any topic or partition.
     return settings.transforms().steps().stream().noneMatch(Step::isForeign)
         && (queues.isEmpty() ? Stream.of(QUEUE) : queues.stream())
@@ -220,7 +220,7 @@ public final class SourceTopics {
    * Finds a dead-letter topic that a TimestampRouter names, and that Connect would create
    * compacted. {@link #named} omits such topics. The returned name uses timestamp 0.
    */
-  Optional<String> compactedBehindRouters() {
+  public Optional<String> compactedBehindRouters() {
     Set<String> certain = deadLetters(List.of("QUEUE"));
     return withoutTarget(ofQueue("QUEUE", true)).stream()
         .filter(topic -> !certain.contains(topic) && isCreatedCompacted(topic))
@@ -245,7 +245,7 @@ public final class SourceTopics {
   }
 
   /** A setting with which Connect would create the topic; empty if the brokers' default applies. */
-  String createdWith(String topic, String key) {
+  public String createdWith(String topic, String key) {
     String group =
         settings.list(CREATION + "groups").stream()
             .filter(name ->

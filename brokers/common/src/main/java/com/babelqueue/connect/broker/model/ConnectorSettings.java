@@ -1,4 +1,4 @@
-package com.babelqueue.connect.broker.rules;
+package com.babelqueue.connect.broker.model;
 
 import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.config.NameList;
@@ -102,7 +102,7 @@ public final class ConnectorSettings {
     return provider(key).isPresent();
   }
 
-  boolean hasUnknownUnder(String prefix) {
+  public boolean hasUnknownUnder(String prefix) {
     return values.keySet().stream().anyMatch(key -> key.startsWith(prefix) && isUnknown(key));
   }
 
@@ -142,7 +142,7 @@ public final class ConnectorSettings {
   }
 
   /** Whether {@code message.format} is known to be auto, which is the default, or raw. */
-  boolean takesOrdinaryMessages() {
+  public boolean takesOrdinaryMessages() {
     return is(MessageFormat.SETTING.key(), "", "auto", "raw");
   }
 

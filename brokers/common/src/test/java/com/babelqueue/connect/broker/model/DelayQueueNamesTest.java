@@ -1,4 +1,4 @@
-package com.babelqueue.connect.broker.rules;
+package com.babelqueue.connect.broker.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

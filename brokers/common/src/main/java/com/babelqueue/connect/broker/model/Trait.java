@@ -1,7 +1,7 @@
-package com.babelqueue.connect.broker.rules;
+package com.babelqueue.connect.broker.model;
 
-import com.babelqueue.connect.broker.rules.TransformChain.Step;
-import com.babelqueue.connect.broker.rules.TransformChain.Value;
+import com.babelqueue.connect.broker.model.TransformChain.Step;
+import com.babelqueue.connect.broker.model.TransformChain.Value;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -9,7 +9,7 @@ import java.util.stream.Stream;
  * What a transform needs, keeps or changes in a record. {@link #of} lists the known transforms'
  * traits.
  */
-enum Trait {
+public enum Trait {
   KEEPS_VALUE,
   NEEDS_FIELDS,
   /**

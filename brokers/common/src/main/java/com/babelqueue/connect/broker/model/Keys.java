@@ -1,4 +1,4 @@
-package com.babelqueue.connect.broker.rules;
+package com.babelqueue.connect.broker.model;
 
 import com.babelqueue.connect.broker.kafka.CommittedReads;
 import com.babelqueue.connect.broker.kafka.StartOffsets;
@@ -21,6 +21,7 @@ public final class Keys {
   public static final String ERRORS_TOPIC = "errors.deadletterqueue.topic.name";
   public static final String EXACTLY_ONCE = "exactly.once.support";
   public static final String BOUNDARY = "transaction.boundary";
+  public static final String PRODUCER_OVERRIDE = "producer.override.";
   public static final String OFFSET_RESET = StartOffsets.OVERRIDE;
   public static final String ISOLATION = CommittedReads.OVERRIDE;
 

@@ -1,4 +1,4 @@
-package com.babelqueue.connect.broker.rules;
+package com.babelqueue.connect.broker.model;
 
 import com.babelqueue.connect.transforms.ParsedSchema;
 import java.text.SimpleDateFormat;
@@ -12,13 +12,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Follows a record's value and headers through the known transforms, ours and Connect's, to find
- * transforms that would fail on or garble every record. The output of any other transform counts as
- * unknown. Immutable.
+ * Says what a connector's transforms do to a record's key, value, headers and topic. The effect of
+ * a transform that is neither ours nor Connect's counts as unknown. Immutable.
  */
 public final class TransformChain {
 
-  enum Value {
+  /** The type of a key or value between two transforms. */
+  public enum Value {
     NONE,
     BYTES,
     TEXT,
@@ -27,7 +27,7 @@ public final class TransformChain {
     UNKNOWN
   }
 
-  private static final String OUR_PACKAGE = "com.babelqueue.connect.transforms.";
+  public static final String OUR_PACKAGE = "com.babelqueue.connect.transforms.";
   private static final String KAFKA_PACKAGE = "org.apache.kafka.connect.transforms.";
 
   /** Our transforms that read or write envelopes. */
@@ -61,26 +61,6 @@ public final class TransformChain {
         .anyMatch(step -> !step.has(Trait.KEEPS_VALUE) && !step.has(Trait.WRITES_JSON));
   }
 
-  /**
-   * Returns the value's type after the chain.
-   *
-   * @param problems receives a refusal for each transform that cannot work on its input
-   */
-  Value follow(Value first, List<Finding> problems) {
-    Value value = first;
-    for (Step step : steps) {
-      if (step.has(Trait.NEEDS_FIELDS) && (value == Value.BYTES || value == Value.TEXT)) {
-        problems.add(
-            Finding.refusal(
-                step.prefix + "type",
-                step.name() + " needs a map or Struct and would fail on every record",
-                "put " + OUR_PACKAGE + "ParseJson before it"));
-      }
-      value = step.apply(value);
-    }
-    return value;
-  }
-
   /** Whether the last transform casts every value to a string. */
   public boolean endsInText() {
     return steps.stream()
@@ -95,7 +75,7 @@ public final class TransformChain {
    * Whether an unknown transform may change the value, and the chain does not end with a cast to
    * string.
    */
-  boolean mayHideValue() {
+  public boolean mayHideValue() {
     return !endsInText()
         && steps.stream().anyMatch(step -> step.isForeign() && !step.isDebeziumsRouter());
   }
@@ -131,7 +111,7 @@ public final class TransformChain {
    * fail on them or change their topic. A source already protects its dead letters from Connect's
    * transforms.
    */
-  List<String> endangerDeadLetters(boolean sink) {
+  public List<String> endangerDeadLetters(boolean sink) {
     return afterRouting()
         .filter(step -> !step.has("predicate"))
         .filter(step -> step.isForeign() || (sink && step.has(Trait.NEEDS_FIELDS)))
@@ -140,7 +120,7 @@ public final class TransformChain {
   }
 
   /** Returns the prefixes of the filters that may drop an earlier transform's dead letters. */
-  List<String> filterDeadLetters() {
+  public List<String> filterDeadLetters() {
     return afterRouting()
         .filter(step -> step.name().equals("Filter") && !step.filtersByContent())
         .map(Step::prefix)
@@ -151,37 +131,11 @@ public final class TransformChain {
     return steps.stream().dropWhile(step -> !step.makesDeadLetters()).skip(1);
   }
 
-  /** Reports transforms whose headers the converter cannot write. */
-  void checkHeaders(boolean takesBytes, List<Finding> problems) {
-    // Iterates backwards, since a later transform may drop or convert the headers.
-    for (int i = steps.size() - 1; i >= 0 && !steps.get(i).has(Trait.MAY_DROP_HEADERS); i--) {
-      Step step = steps.get(i);
-      if (takesBytes && step.has(Trait.ADDS_TYPED_HEADER)) {
-        problems.add(
-            Finding.refusal(
-                step.prefix + "type",
-                step.name()
-                    + " adds a header that ByteArrayConverter cannot write, so every record would fail",
-                "set header.converter to org.apache.kafka.connect.storage.StringConverter"));
-      } else if (step.has(Trait.ADDS_OUR_HEADERS)
-          && step.is("header.type", "string", "bytes") != takesBytes) {
-        String setting = step.prefix + "header.type";
-        problems.add(
-            Finding.refusal(
-                setting,
-                step.name()
-                    + " writes headers of a type that header.converter "
-                    + (takesBytes ? "fails on" : "would garble"),
-                "set " + setting + (takesBytes ? "=bytes" : "=string")));
-      }
-    }
-  }
-
   /**
    * Returns the first transform that masks or removes data, or else the first whose effect is
    * unknown.
    */
-  Optional<Step> firstMasking() {
+  public Optional<Step> firstMasking() {
     return steps.stream()
         .filter(Step::masks)
         .findFirst()
@@ -198,7 +152,7 @@ public final class TransformChain {
   }
 
   /** Whether keys are built from the value's fields, and so are not bytes. */
-  boolean makesKeysOfFields() {
+  public boolean makesKeysOfFields() {
     return steps.stream().anyMatch(step -> step.name().equals("ValueToKey"))
         && steps.stream().noneMatch(Step::isForeign);
   }
@@ -207,7 +161,7 @@ public final class TransformChain {
    * Returns the keys of ParseJson's {@code schema.unions} settings whose union format does not suit
    * AWS Glue's converter.
    */
-  List<String> unionsNotForGlue() {
+  public List<String> unionsNotForGlue() {
     return steps.stream()
         .filter(step ->
             step.name().equals("ParseJson")
@@ -218,7 +172,7 @@ public final class TransformChain {
   }
 
   /** Whether a ParseJson's schema has decimals. */
-  boolean makesDecimals() {
+  public boolean makesDecimals() {
     return steps.stream()
         .filter(step -> step.name().equals("ParseJson"))
         .flatMap(step -> step.parsedSchema().stream())
@@ -226,7 +180,7 @@ public final class TransformChain {
   }
 
   /** Whether a ParseJson's schema cannot be read here, and is of a kind that can have decimals. */
-  boolean mayMakeDecimals() {
+  public boolean mayMakeDecimals() {
     return steps.stream()
         .filter(step -> step.name().equals("ParseJson"))
         .filter(step ->
@@ -249,70 +203,71 @@ public final class TransformChain {
     return steps.stream().noneMatch(Step::mayChangeTopic);
   }
 
-  boolean endsWithKeyFields() {
+  public boolean endsWithKeyFields() {
     return steps.stream()
         .filter(step -> step.has(Trait.GIVES_KEY_FIELDS) || step.has(Trait.MAY_TAKE_KEY_FIELDS))
         .map(step -> step.has(Trait.GIVES_KEY_FIELDS))
         .reduce(false, (earlier, later) -> later);
   }
 
-  List<Step> steps() {
+  public List<Step> steps() {
     return steps;
   }
 
-  record Step(String prefix, ConnectorSettings settings) {
+  /** One transform or predicate, whose settings start with the prefix. */
+  public record Step(String prefix, ConnectorSettings settings) {
 
-    String get(String key, String fallback) {
+    public String get(String key, String fallback) {
       return settings.text(prefix + key, fallback);
     }
 
-    boolean has(String key) {
+    public boolean has(String key) {
       return settings.has(prefix + key);
     }
 
-    boolean has(Trait trait) {
+    public boolean has(Trait trait) {
       return Trait.of(this, Value.UNKNOWN).traits().contains(trait);
     }
 
-    boolean is(String key, String fallback, String value) {
+    public boolean is(String key, String fallback, String value) {
       return get(key, fallback).equalsIgnoreCase(value);
     }
 
     /** The transform's class name, without the package if the transform is ours or Kafka's. */
-    String name() {
+    public String name() {
       return get("type", "").replace(OUR_PACKAGE, "").replace(KAFKA_PACKAGE, "");
     }
 
     /** Whether this transform is neither ours nor Kafka's, by its class name or its alias. */
-    boolean isForeign() {
+    public boolean isForeign() {
       return !KNOWN.matcher(name()).matches();
     }
 
     /** Whether this transform may do anything to a record. A placeholder as type is not judged. */
-    boolean hasUnknownEffect() {
+    public boolean hasUnknownEffect() {
       return isForeign() && !isDebeziumsRouter() && !settings.isUnknown(prefix + "type");
     }
 
-    boolean alwaysRuns(String transform) {
+    public boolean alwaysRuns(String transform) {
       return name().equals(transform) && !has("predicate");
     }
 
     /** Whether this transform or predicate of ours reads or writes envelopes. */
-    boolean isForEnvelopes() {
+    public boolean isForEnvelopes() {
       return name().matches(FOR_ENVELOPES + "|IsAcceptable|IsDeadLettered|UrnMatches");
     }
 
     /** Whether this transform is known to mask or remove data. */
-    boolean masks() {
+    public boolean masks() {
       return name().matches("MaskField\\$(Key|Value)") || !maskKeys().isEmpty();
     }
 
-    String whatItHides() {
+    public String whatItHides() {
       return "what " + name() + (masks() ? " masks or removes" : " may mask or remove");
     }
 
     /** Returns the keys with which this transform selects the value's fields to mask or remove. */
-    List<String> maskKeys() {
+    public List<String> maskKeys() {
       Stream<String> keys =
           switch (name()) {
             case "MaskField$Value" -> Stream.of("fields");
@@ -322,42 +277,42 @@ public final class TransformChain {
       return keys.filter(this::has).toList();
     }
 
-    boolean readsTimestamp() {
+    public boolean readsTimestamp() {
       return name().equals("TimestampRouter")
           || (name().matches("InsertField\\$(Key|Value)") && has("timestamp.field"));
     }
 
-    boolean hasSchema() {
+    public boolean hasSchema() {
       return has("schema.file") || has("schema.json");
     }
 
     /** Returns the schema that this ParseJson makes; empty if it has none that can be read here. */
-    Optional<ParsedSchema> parsedSchema() {
+    public Optional<ParsedSchema> parsedSchema() {
       return ParsedSchema.of(settings.withPrefix(prefix));
     }
 
-    boolean mayRoute() {
+    public boolean mayRoute() {
       return name().matches(".*(Rout|Topic).*");
     }
 
-    boolean filtersByContent() {
+    public boolean filtersByContent() {
       return name().equals("Filter") && predicate().name().equals("ContentMatches");
     }
 
-    Step predicate() {
+    public Step predicate() {
       return new Step("predicates." + get("predicate", "") + ".", settings);
     }
 
     /** Whether none of this step's settings comes from a config provider. */
-    boolean isKnown() {
+    public boolean isKnown() {
       return !settings.hasUnknownUnder(prefix);
     }
 
-    boolean mayChangeTopic() {
+    public boolean mayChangeTopic() {
       return mayRoute() || isForeign();
     }
 
-    boolean makesDeadLetters() {
+    public boolean makesDeadLetters() {
       return is("behavior", "", "route");
     }
 
@@ -388,11 +343,11 @@ public final class TransformChain {
           .replace("${timestamp}", format.format(timestamp));
     }
 
-    boolean isDebeziumsRouter() {
+    public boolean isDebeziumsRouter() {
       return name().matches("io\\.debezium\\.transforms\\.(ByLogicalTable|ToLogicalTopic)Router");
     }
 
-    Value apply(Value value) {
+    public Value apply(Value value) {
       return Trait.of(this, value).result();
     }
   }
