@@ -1,14 +1,23 @@
 package com.babelqueue.connect.source.engine;
 
+import java.time.Duration;
+
 /**
- * Why a message waits unacknowledged, and until when. {@link DeliveryProcessor} acts when the hold
- * ends.
+ * Why a message waits unacknowledged, and until when. {@link EndedHolds} acts when the hold ends.
  *
  * @param until the ticker value at which the hold ends
  * @param untilIfCrowded the end that applies while held messages use over half of an in-flight
  *     limit
  */
 record Hold(Reason reason, long until, long untilIfCrowded) {
+  /**
+   * How long an oversized message is held, and how long a record's refusal may be treated as an
+   * outage. During the hold, a task restarted with a higher size limit can write the oversized
+   * message. This time is below the half hour after which some brokers close a connection with an
+   * unacknowledged message.
+   */
+  static final Duration LONGEST = Duration.ofMinutes(10);
+
   /** The reasons for a hold, each with its text for {@code status}. */
   enum Reason {
     TOO_LARGE("is larger than max.record.bytes"),

@@ -98,7 +98,7 @@ final class KeptMessages {
   private void send(Delivery delivery, Form form) {
     RecordMappingResult result =
         form == Form.RECORD ? mapper.map(delivery) : mapper.beforeDrop(delivery);
-    List<SourceRecord> records = result == null ? List.of() : DeliveryProcessor.recordsOf(result);
+    List<SourceRecord> records = result == null ? List.of() : MessageMapping.recordsOf(result);
     if (!records.isEmpty()) {
       InFlightMessage message = InFlightMessage.fromMemory(delivery);
       message.savedFromDrop = form == Form.DEAD_LETTER;

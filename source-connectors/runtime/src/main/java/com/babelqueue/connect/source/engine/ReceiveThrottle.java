@@ -25,7 +25,7 @@ final class ReceiveThrottle {
 
   private final Receiver receiver;
   private final ReceiverConnection connection;
-  private final DeliveryProcessor processor;
+  private final DeliveryIntake intake;
   private final RecordHandoff handoff;
 
   private final InFlightMessages inFlight;
@@ -49,7 +49,7 @@ final class ReceiveThrottle {
   ReceiveThrottle(
       Receiver receiver,
       ReceiverConnection connection,
-      DeliveryProcessor processor,
+      DeliveryIntake intake,
       RecordHandoff handoff,
       InFlightMessages inFlight,
       Deduplication deduplication,
@@ -59,7 +59,7 @@ final class ReceiveThrottle {
       LongSupplier ticker) {
     this.receiver = receiver;
     this.connection = connection;
-    this.processor = processor;
+    this.intake = intake;
     this.handoff = handoff;
 
     this.inFlight = inFlight;
@@ -100,7 +100,7 @@ final class ReceiveThrottle {
     if (messages > 0) {
       fetching = Fetching.ACTIVE;
       lateSince = now;
-      processor.take(
+      intake.take(
           silent.received(receiver.receive(messages, inFlight.freeBytes(), wait.get())), now);
       if (inFlight.size() > 0) {
         silentSince = now;
@@ -112,7 +112,7 @@ final class ReceiveThrottle {
     if (fetching != Fetching.SUSPENDED && !wantsMessages()) {
       stopFetching();
     }
-    processor.take(silent.received(receiver.late()), lateSince);
+    intake.take(silent.received(receiver.late()), lateSince);
     lateSince = now;
     return false;
   }

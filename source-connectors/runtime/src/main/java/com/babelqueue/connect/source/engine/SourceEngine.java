@@ -58,7 +58,12 @@ public final class SourceEngine {
   private final LockRenewal renewal;
   private final Deduplication deduplication;
   private final LastDeliveries lastDeliveries;
-  private final DeliveryProcessor processor;
+  private final MessageMapping mapping;
+  private final Admission admission;
+  private final DeliveryIntake intake;
+  private final ConnectReports reports;
+  private final RefusedMessages refused;
+  private final EndedHolds holds;
   private final HeldMessages held;
   private final StoppedQueues stopped;
   private final boolean severalQueues;
@@ -118,36 +123,67 @@ public final class SourceEngine {
             name, deduplicator, handoff, stopped, settlements, backoffs, metrics, ticker);
     this.lastDeliveries = new LastDeliveries(config, mapper, handoff, inFlight, metrics, ticker);
     DroppedRecords drops = config.droppedRecords();
-    this.processor =
-        new DeliveryProcessor(
-            name,
+    GroupOrder groups =
+        new GroupOrder(
+            receiver,
+            drops == DroppedRecords.RELEASE,
+            inFlight,
+            held,
+            settlements,
+            metrics,
+            ticker);
+    RedeliveryCheck redeliveries =
+        new RedeliveryCheck(name, tracking, settlements, held, warnings, metrics);
+    MessageLog log = new MessageLog(name, warnings, metrics);
+    this.mapping =
+        new MessageMapping(
             mapper,
             drops,
             stopped,
-            inFlight,
-            renewal,
             settlements,
             tracking,
             deduplication,
             held,
-            new GroupOrder(
-                receiver,
-                drops == DroppedRecords.RELEASE,
-                inFlight,
-                held,
-                settlements,
-                metrics,
-                ticker),
             lastDeliveries,
             handoff,
-            warnings,
+            log,
             metrics);
-    metrics.refusalAdvice = processor.refusalAdvice();
+    this.admission =
+        new Admission(
+            settlements, tracking, redeliveries, groups, lastDeliveries, metrics, mapping);
+    this.intake =
+        new DeliveryIntake(
+            mapper,
+            stopped,
+            inFlight,
+            renewal,
+            deduplication,
+            lastDeliveries,
+            handoff,
+            metrics,
+            mapping,
+            admission);
+    this.reports =
+        new ConnectReports(
+            mapper,
+            drops,
+            stopped,
+            settlements,
+            deduplication,
+            held,
+            lastDeliveries,
+            log,
+            metrics,
+            mapping);
+    this.refused = new RefusedMessages(mapper, drops, settlements, handoff, log, mapping, reports);
+    this.holds =
+        new EndedHolds(mapper, settlements, held, groups, log, mapping, admission, reports);
+    metrics.refusalAdvice = refused.refusalAdvice();
     this.backpressure =
         new ReceiveThrottle(
             receiver,
             connection,
-            processor,
+            intake,
             handoff,
             inFlight,
             deduplication,
@@ -180,7 +216,7 @@ public final class SourceEngine {
       watch.check();
       renewal.run();
       if (!handoff.hasFailed()) {
-        processor.resume();
+        resume();
       }
       deduplication.decide();
       settle();
@@ -212,6 +248,15 @@ public final class SourceEngine {
       disconnect(BrokerException.outage("the client failed unexpectedly: " + e, e));
       return Duration.ZERO;
     }
+  }
+
+  /** Resumes the messages whose hold is over, and the messages that waited behind them. */
+  private void resume() {
+    holds.endDue();
+    mapping.failOnError(() -> {
+      stopped.advance(refused);
+      admission.advance(holds::endHold);
+    });
   }
 
   /**
@@ -289,7 +334,7 @@ public final class SourceEngine {
   private List<Delivery> drainSession() throws BrokerException, InterruptedException {
     settleAll();
     List<Delivery> late = receiver.drain(DRAIN_WAIT);
-    late.forEach(processor::takeLate);
+    late.forEach(intake::takeLate);
     drainReports();
     if (!receiver.flagsRedeliveriesAfterClose()) {
       tracking.awaitNoRedeliveryFlag();
@@ -329,9 +374,9 @@ public final class SourceEngine {
   private void drainReports() {
     handoff.drainReports(message -> {
       watch.progress();
-      processor.reported(message);
+      reports.reported(message);
     });
-    stopped.drainWritten(processor::written);
+    stopped.drainWritten(reports::written);
   }
 
   /**
@@ -342,7 +387,7 @@ public final class SourceEngine {
     metrics.holds = held.describe();
     metrics.stoppedAt = stopped.describe();
     metrics.run.update(inFlight::oldestPending);
-    metrics.filtered(processor.rejectedUnknown ? -1 : processor.filtered, processor.delivered > 0);
+    metrics.filtered(reports.rejectedUnknown ? -1 : reports.filtered, reports.delivered > 0);
     handoff.wakeAt(stopped.isEmpty() && !lastDeliveries.isRescuing() ? settlements.missing() : 1);
     Set<String> paused = severalQueues ? stopped.queuesToPause(inFlight) : Set.of();
     receiver.pauseQueues(paused);
@@ -356,7 +401,7 @@ public final class SourceEngine {
    */
   private void rememberIfInKafka(InFlightMessage message) {
     if (message.isFromMemory()) {
-      processor.reported(message);
+      reports.reported(message);
     } else if (!stopped.keeps(message)
         && message.isInKafka()
         && !message.deadLetter

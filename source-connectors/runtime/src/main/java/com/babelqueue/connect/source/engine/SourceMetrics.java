@@ -99,7 +99,7 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   volatile String stoppedAt = "";
 
   /**
-   * The advice for a blocked queue, from {@link DeliveryProcessor#refusalAdvice}. Set before the
+   * The advice for a blocked queue, from {@link RefusedMessages#refusalAdvice}. Set before the
    * engine's thread starts.
    */
   volatile String refusalAdvice = "";

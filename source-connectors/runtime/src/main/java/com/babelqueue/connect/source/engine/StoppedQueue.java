@@ -47,7 +47,7 @@ final class StoppedQueue {
     LAST_PROBE_SENT,
     /**
      * Kafka refused the first message and every probe. If the first message had waited for {@link
-     * DeliveryProcessor#HOLD}, Kafka refused its dead letter too.
+     * Hold#LONGEST}, Kafka refused its dead letter too.
      */
     ROUND_FAILED,
     BACKOFF,
@@ -152,29 +152,29 @@ final class StoppedQueue {
     }
     return blamed.isExhausted()
         ? now - roundAt >= RUN_GAP
-        : phase == Phase.RESUMING || now - roundAt >= DeliveryProcessor.HOLD.toNanos();
+        : phase == Phase.RESUMING || now - roundAt >= Hold.LONGEST.toNanos();
   }
 
   /**
    * Performs the retry step that is due. The queue must have messages, and Connect must have
    * reported all their records.
    */
-  void advance(DeliveryProcessor processor, long now) {
+  void advance(RefusedMessages refused, long now) {
     InFlightMessage first = messages.first();
-    if (first.isRefusedAlone() && !processor.awaitsKafka()) {
+    if (first.isRefusedAlone() && !refused.awaitsKafka()) {
       clearHead();
-      processor.blamed(first);
+      refused.blamed(first);
       return;
     }
     switch (currentPhase()) {
-      case RESUMING -> resume(processor, first);
+      case RESUMING -> resume(refused, first);
       case NEW_HEAD -> begin(first, now);
-      case ROUND_DUE, BACKOFF -> sendHead(processor, first, Phase.HEAD_SENT, now);
-      case TOPIC_WORKS -> sendHead(processor, first, Phase.LAST_CHANCE, now);
-      case HEAD_SENT, LAST_CHANCE -> headRefused(processor, first, now);
-      case PROBE_SENT -> sendProbe(processor, first, now);
-      case LAST_PROBE_SENT -> endRound(processor, first, now);
-      case ROUND_FAILED -> backOff(processor, first, now);
+      case ROUND_DUE, BACKOFF -> sendHead(refused, first, Phase.HEAD_SENT, now);
+      case TOPIC_WORKS -> sendHead(refused, first, Phase.LAST_CHANCE, now);
+      case HEAD_SENT, LAST_CHANCE -> headRefused(refused, first, now);
+      case PROBE_SENT -> sendProbe(refused, first, now);
+      case LAST_PROBE_SENT -> endRound(refused, first, now);
+      case ROUND_FAILED -> backOff(refused, first, now);
     }
   }
 
@@ -191,7 +191,7 @@ final class StoppedQueue {
   }
 
   /** Sends messages in batches again, up to the first message that needs a batch of its own. */
-  private void resume(DeliveryProcessor processor, InFlightMessage first) {
+  private void resume(RefusedMessages refused, InFlightMessage first) {
     // Send messages one at a time during a run of bad records. A batch would write the probe
     // message again, and a refused batch would reset the count of bad records.
     if (first.alone || isSentInOrder(first) || blamed.isInRun()) {
@@ -202,7 +202,7 @@ final class StoppedQueue {
     if (batch.size() == messages.size()) {
       messages.clear();
     }
-    processor.writeAgain(batch);
+    refused.sendAgain(batch);
   }
 
   private void begin(InFlightMessage first, long now) {
@@ -227,42 +227,42 @@ final class StoppedQueue {
             && messages.stream().anyMatch(later -> overtook(later, first)));
   }
 
-  private void sendHead(DeliveryProcessor processor, InFlightMessage first, Phase next, long now) {
-    if (next == Phase.HEAD_SENT && processor.hasUsedUpRetries(first)) {
+  private void sendHead(RefusedMessages refused, InFlightMessage first, Phase next, long now) {
+    if (next == Phase.HEAD_SENT && refused.hasUsedUpRetries(first)) {
       blamed.addExhausted(first);
     }
     phase = next;
     roundAt = now;
-    processor.writeAgain(List.of(first));
+    refused.sendAgain(List.of(first));
   }
 
-  private void headRefused(DeliveryProcessor processor, InFlightMessage first, long now) {
+  private void headRefused(RefusedMessages refused, InFlightMessage first, long now) {
     if (!first.isRefusedAlone()) {
-      processor.writeAgain(List.of(first));
+      refused.sendAgain(List.of(first));
     } else if (phase == Phase.LAST_CHANCE || blamed.continuesRun(first)) {
       blamed.add(first);
       clearHead();
-      processor.blamed(first);
+      refused.blamed(first);
     } else {
-      sendProbe(processor, first, now);
+      sendProbe(refused, first, now);
     }
   }
 
-  private void endRound(DeliveryProcessor processor, InFlightMessage first, long now) {
+  private void endRound(RefusedMessages refused, InFlightMessage first, long now) {
     phase = Phase.ROUND_FAILED;
-    if (now - headSince >= DeliveryProcessor.HOLD.toNanos()) {
-      processor.overdue(first);
+    if (now - headSince >= Hold.LONGEST.toNanos()) {
+      refused.overdue(first);
     }
   }
 
-  private void backOff(DeliveryProcessor processor, InFlightMessage first, long now) {
+  private void backOff(RefusedMessages refused, InFlightMessage first, long now) {
     Duration delay =
         HeldMessages.FIRST_DELAY.multipliedBy(
             1L << Math.min(first.retries++, MAX_BACKOFF_DOUBLINGS));
     phase = Phase.BACKOFF;
     backingOff = true;
     roundAt = now + delay.toNanos();
-    processor.awaitKafka(List.copyOf(messages), delay);
+    refused.awaitKafka(List.copyOf(messages), delay);
   }
 
   private void clearHead() {
@@ -276,7 +276,7 @@ final class StoppedQueue {
    * probe breaks the order if an outage has just ended. So in a short outage, each retry round
    * after the first sends only one probe.
    */
-  private void sendProbe(DeliveryProcessor processor, InFlightMessage first, long now) {
+  private void sendProbe(RefusedMessages refused, InFlightMessage first, long now) {
     boolean searches =
         (!backingOff || first.retries > MAX_BACKOFF_DOUBLINGS) && now - roundAt < SEARCH;
     NavigableSet<InFlightMessage> later = messages.tailSet(first, false);
@@ -296,6 +296,6 @@ final class StoppedQueue {
             later.descendingSet().stream()
                 .filter(first::sharesTopicWith)
                 .min(Comparator.comparingInt(message -> message.refusals)))
-        .ifPresent(probe -> processor.writeAgain(List.of(probe)));
+        .ifPresent(probe -> refused.sendAgain(List.of(probe)));
   }
 }

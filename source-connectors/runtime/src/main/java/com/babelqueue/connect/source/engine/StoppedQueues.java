@@ -145,17 +145,17 @@ final class StoppedQueues {
     stopped.values().removeIf(queue -> queue.isOver(ticker.getAsLong()));
   }
 
-  void advance(DeliveryProcessor processor) {
+  void advance(RefusedMessages refused) {
     for (StoppedQueue queue : stopped.values()) {
       queue.messages.stream()
           .filter(message -> (!message.isOpen() || message.lockLost) && !handoff.has(message))
           .toList()
-          .forEach(processor::lost);
+          .forEach(refused::lost);
       // Stop once a message leaves the queue, since the next message may already be in Kafka and
       // need only an acknowledgement.
       int size = queue.messages.size();
       while (queue.messages.size() == size && nanosToDue(queue) <= 0) {
-        queue.advance(processor, ticker.getAsLong());
+        queue.advance(refused, ticker.getAsLong());
       }
     }
     stopped.values().removeIf(queue -> queue.isOver(ticker.getAsLong()));

@@ -70,7 +70,7 @@ class ReceiveThrottleTest {
     walk.poll();
     assertThat(walk.broker.held).singleElement().matches(held -> held.size() >= 20_000);
 
-    walk.pass(DeliveryProcessor.HOLD, DeliveryProcessor.HOLD);
+    walk.pass(Hold.LONGEST, Hold.LONGEST);
     assertThat(walk.broker.held).isEmpty();
   }
 }

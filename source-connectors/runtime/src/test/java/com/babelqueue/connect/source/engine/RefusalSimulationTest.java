@@ -80,7 +80,7 @@ class RefusalSimulationTest {
     assertThat(task.metrics.getInFlightMessages()).isZero();
     assertThat(compacted(task.withoutLetters(task.records)))
         .isEqualTo(compacted(task.withoutLetters(task.sent)));
-    if (length.compareTo(DeliveryProcessor.HOLD) < 0) {
+    if (length.compareTo(Hold.LONGEST) < 0) {
       // An outage that begins between the neighbour's record and the second attempt looks like a
       // bad record.
       assertThat(task.letters)

@@ -202,7 +202,7 @@ class SettlementGuardsTest {
     walk.refuse(expect(body));
     expect();
     assertThat(walk.broker.rejected).isEmpty();
-    walk.ticker.advance(DeliveryProcessor.HOLD);
+    walk.ticker.advance(Hold.LONGEST);
     walk.refuse(expect(body));
   }
 
@@ -355,7 +355,7 @@ class SettlementGuardsTest {
         () -> {
           throw new OutOfMemoryError();
         };
-    walk.ticker.advance(DeliveryProcessor.HOLD);
+    walk.ticker.advance(Hold.LONGEST);
     passHold();
 
     assertThat(walk.broker.released).containsExactly(large);

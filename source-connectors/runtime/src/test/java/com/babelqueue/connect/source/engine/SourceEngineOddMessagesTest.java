@@ -213,7 +213,7 @@ class SourceEngineOddMessagesTest {
     }
 
     assertThat(walk.broker.settled).contains(GOOD);
-    walk.pass(DeliveryProcessor.HOLD, Duration.ofSeconds(1));
+    walk.pass(Hold.LONGEST, Duration.ofSeconds(1));
     for (SourceRecord record : walk.poll()) {
       letters.append(new String((byte[]) record.value(), ISO_8859_1));
       walk.acknowledge(List.of(record));
