@@ -118,7 +118,7 @@ final class GroupOrder {
       return;
     }
     for (Group group : List.copyOf(blocked.values())) {
-      if (group.first.lockLost && group.first.state() == State.HELD) {
+      if (group.first.hasLostLock() && group.first.state() == State.HELD) {
         // The lock has expired, so another task may own the group by now.
         giveUp(group);
       } else {

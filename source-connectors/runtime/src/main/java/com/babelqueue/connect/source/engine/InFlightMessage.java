@@ -51,6 +51,15 @@ final class InFlightMessage extends WatchedMessage {
     CLOSED
   }
 
+  /** The states of a message's lock. It stays valid on a broker without locks. */
+  private enum Lock {
+    VALID,
+    /** The latest renewal failed, and will be retried before the lock expires. */
+    RENEWAL_FAILED,
+    /** Two renewals in a row failed, so the broker redelivers the message. */
+    LOST
+  }
+
   static final Comparator<InFlightMessage> AS_RECEIVED =
       Comparator.comparingLong(message -> message.number);
 
@@ -111,10 +120,7 @@ final class InFlightMessage extends WatchedMessage {
   /** The ticker value of the message's next lock renewal. */
   long renewAt;
 
-  boolean renewalFailed;
-
-  /** Whether the message's lock has expired, so that the broker redelivers it. */
-  boolean lockLost;
+  private Lock lock = Lock.VALID;
 
   /** Why the latest mapping produced no ordinary record; null if it produced one. */
   @Nullable Poison poison;
@@ -201,6 +207,18 @@ final class InFlightMessage extends WatchedMessage {
   @Override
   public boolean isWithConnect() {
     return takenAs > 0;
+  }
+
+  void renewed() {
+    lock = Lock.VALID;
+  }
+
+  void renewalFailed() {
+    lock = lock == Lock.VALID ? Lock.RENEWAL_FAILED : Lock.LOST;
+  }
+
+  boolean hasLostLock() {
+    return lock == Lock.LOST;
   }
 
   long receivedAt() {

@@ -112,12 +112,14 @@ final class LockRenewal {
    */
   private static void renewed(InFlightMessage message, boolean failed, long now, long lock) {
     if (!failed) {
+      message.renewed();
       message.renewAt = now + lock / RENEW_AT_FRACTION;
-    } else if (message.renewalFailed) {
-      message.renewAt = now + NEVER;
-      message.lockLost = true;
+      return;
     }
-    message.renewalFailed = failed;
+    message.renewalFailed();
+    if (message.hasLostLock()) {
+      message.renewAt = now + NEVER;
+    }
   }
 
   private void findNext(long now) {

@@ -148,7 +148,7 @@ final class StoppedQueues {
   void advance(RefusedMessages refused) {
     for (StoppedQueue queue : stopped.values()) {
       queue.messages.stream()
-          .filter(message -> (!message.isOpen() || message.lockLost) && !handoff.has(message))
+          .filter(message -> (!message.isOpen() || message.hasLostLock()) && !handoff.has(message))
           .toList()
           .forEach(refused::lost);
       // Stop once a message leaves the queue, since the next message may already be in Kafka and
