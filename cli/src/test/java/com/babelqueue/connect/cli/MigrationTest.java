@@ -515,7 +515,7 @@ class MigrationTest {
     assertThat(InProcess.piped("init", "--from", file).failure(1)).contains("--name");
     Run named = InProcess.piped("init", "--from", file, "--name", "out");
     assertHas(named, "consumer.override.group.id=");
-    assertThat(named.json().path("name").asText()).isEqualTo("out");
+    assertThat(named.json().path("name").asString()).isEqualTo("out");
   }
 
   @Test
@@ -704,7 +704,7 @@ class MigrationTest {
         .json()
         .path("config")
         .properties()
-        .forEach(one -> config.put(one.getKey(), one.getValue().asText()));
+        .forEach(one -> config.put(one.getKey(), one.getValue().asString()));
     return config;
   }
 

@@ -75,7 +75,7 @@ class StatusBenchmark {
     long start = System.nanoTime();
     Run status = cli.run("status --json --timeout=5s");
     double seconds = (System.nanoTime() - start) / 1e9;
-    assertThat(status.json().findValuesAsText("flow")).hasSize(CONNECTORS).isSubsetOf(flows);
+    assertThat(status.json().findValuesAsString("flow")).hasSize(CONNECTORS).isSubsetOf(flows);
     System.out.printf(
         Locale.ROOT, "[benchmark] %5.1f s  status, the broker is %s%n", seconds, state);
   }

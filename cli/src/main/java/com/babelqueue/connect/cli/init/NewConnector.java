@@ -13,9 +13,9 @@ import com.babelqueue.connect.cli.console.Secrets;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.init.InitOptions.Answer;
 import com.babelqueue.connect.cli.init.InitOptions.Direction;
+import com.babelqueue.connect.config.JsonMappers;
 import com.babelqueue.connect.config.NameList;
 import com.babelqueue.connect.config.TopicTemplate;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -257,7 +257,7 @@ final class NewConnector {
     String resource = "/config-examples/" + broker + "-" + direction + ".json";
     try (InputStream in =
         Objects.requireNonNull(NewConnector.class.getResourceAsStream(resource), resource)) {
-      return ConnectorState.settings(new ObjectMapper().readTree(in).path("config"));
+      return ConnectorState.settings(JsonMappers.plain().readTree(in).path("config"));
     }
   }
 

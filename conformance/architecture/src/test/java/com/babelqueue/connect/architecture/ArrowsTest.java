@@ -123,7 +123,7 @@ class ArrowsTest {
                         "org.apache.kafka.",
                         "org.slf4j.",
                         "org.jspecify.",
-                        "com.fasterxml.jackson.",
+                        "tools.jackson.",
                         "com.networknt.schema.")))
         .check(Modules.all().shippedClasses());
   }

@@ -548,7 +548,7 @@ class OrdinaryIT {
   }
 
   private static Map<String, List<String>> byKey(List<String> bodies) {
-    return bodies.stream().collect(groupingBy(body -> Message.tree(body).path("key").asText()));
+    return bodies.stream().collect(groupingBy(body -> Message.tree(body).path("key").asString()));
   }
 
   /** Takes so many messages, and waits until the queue has no others. */

@@ -171,9 +171,9 @@ class PulsarSchemasIT {
 
     assertThat(copy.getData()).containsExactly(8, 50);
     assertThat(copy.getSchemaVersion()).isNotEmpty();
-    assertThat(pulsar.admin().schema("typed-protobuf-copy").path("data").asText())
+    assertThat(pulsar.admin().schema("typed-protobuf-copy").path("data").asString())
         .isEqualTo(definition);
-    assertThat(pulsar.admin().schema("typed-protobuf-copy").path("type").asText())
+    assertThat(pulsar.admin().schema("typed-protobuf-copy").path("type").asString())
         .isEqualTo("PROTOBUF");
   }
 

@@ -166,7 +166,7 @@ class SecondPostIT {
     JSON.matcher(errors.toString())
         .results()
         .flatMap(lines -> Message.tree("{" + lines.group() + "}").properties().stream())
-        .forEach(line -> settings.put(line.getKey(), line.getValue().asText()));
+        .forEach(line -> settings.put(line.getKey(), line.getValue().asString()));
     List<String> choices =
         CHOICE.matcher(errors.toString()).results().map(choice -> choice.group(1)).toList();
     choices.forEach(key -> assertThat(settings.put(key, ANSWERS.get(key))).as(key).isNull());

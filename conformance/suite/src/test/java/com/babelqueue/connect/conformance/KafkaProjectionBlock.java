@@ -20,7 +20,7 @@ final class KafkaProjectionBlock {
     byte[] body = c.file(c.fields().text("envelope_file"));
     Map<String, String> expected = new LinkedHashMap<>();
     c.fields().object("headers").properties().stream()
-        .forEach(header -> expected.put(header.getKey(), header.getValue().textValue()));
+        .forEach(header -> expected.put(header.getKey(), header.getValue().stringValue(null)));
 
     long createdAt = Suite.parse(body).at("/meta/created_at").longValue();
     Clock atCreation = Clock.fixed(Instant.ofEpochMilli(createdAt), ZoneOffset.UTC);

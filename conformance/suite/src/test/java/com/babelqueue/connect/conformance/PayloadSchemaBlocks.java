@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.transforms.ValidatePayload;
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.source.SourceRecord;
+import tools.jackson.databind.JsonNode;
 
 /** The blocks whose names begin with {@code payload_schema} (PSC-1 to PSC-6). */
 final class PayloadSchemaBlocks {
@@ -45,9 +45,9 @@ final class PayloadSchemaBlocks {
       List<String> expected = new ArrayList<>();
       if (c.fields().has("warnings")) {
         for (JsonNode warning : c.fields().value("warnings")) {
-          String pointer = warning.get("pointer").asText();
+          String pointer = warning.get("pointer").asString();
           expected.add(
-              warning.get("keyword").asText()
+              warning.get("keyword").asString()
                   + " at "
                   + (pointer.isEmpty() ? "the root" : pointer));
         }

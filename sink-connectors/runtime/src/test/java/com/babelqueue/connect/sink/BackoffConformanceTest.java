@@ -9,7 +9,6 @@ import com.babelqueue.connect.conformance.Case;
 import com.babelqueue.connect.conformance.Fields;
 import com.babelqueue.connect.conformance.SuiteDirectories;
 import com.babelqueue.connect.conformance.SuiteTests;
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -17,6 +16,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.TestFactory;
+import tools.jackson.databind.JsonNode;
 
 /** The suite's blocks about retry topics, put to a task whose broker refuses a record. */
 class BackoffConformanceTest {
@@ -40,9 +40,9 @@ class BackoffConformanceTest {
   private static void retry(Fields fields, String counter) {
     int attempts = fields.integer(counter);
     List<String> tiers =
-        fields.value("retry_tiers_ms").valueStream().map(JsonNode::asText).toList();
+        fields.value("retry_tiers_ms").valueStream().map(JsonNode::asString).toList();
     JsonNode expected = fields.value("expect");
-    if (expected.asText().equals("reject")) {
+    if (expected.asString().equals("reject")) {
       assertThatThrownBy(() -> RetryTiers.parse("tiers", tiers).afterFailure(attempts))
           .isInstanceOf(IllegalStateException.class);
       return;
@@ -60,12 +60,12 @@ class BackoffConformanceTest {
         "100");
 
     ProducerRecord<byte[], byte[]> retry = kafka.only();
-    assertThat(retry.topic()).isEqualTo(expected.get("topic").asText());
+    assertThat(retry.topic()).isEqualTo(expected.get("topic").asString());
     assertThat(retry.key()).isEqualTo(key);
     assertThat(Refusals.scan(retry).attempts()).isEqualTo(expected.get("body_attempts").intValue());
     expected
         .get("headers")
         .forEachEntry((name, value) ->
-            assertThat(ScriptedKafka.header(retry, name)).isEqualTo(value.asText()));
+            assertThat(ScriptedKafka.header(retry, name)).isEqualTo(value.asString()));
   }
 }

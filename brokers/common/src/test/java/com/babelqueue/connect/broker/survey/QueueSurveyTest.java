@@ -25,7 +25,7 @@ class QueueSurveyTest {
     assertThat(result.queueCount()).isEqualTo(6_001);
     assertThat(result.skippedCount()).isEqualTo(4_000);
     assertThat(result.used()).hasSize(1_000);
-    assertThat(result.json().at("/queues/1999/skip_reason").asText()).isEqualTo("excluded");
+    assertThat(result.json().at("/queues/1999/skip_reason").asString()).isEqualTo("excluded");
     assertThat(result.json().toString()).hasSizeLessThan(200_000);
   }
 

@@ -8,7 +8,6 @@ import com.babelqueue.connect.conformance.SuiteDirectories;
 import com.babelqueue.connect.conformance.SuiteTests;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
-import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.TestFactory;
 import redis.clients.jedis.Protocol.Command;
+import tools.jackson.databind.JsonNode;
 
 /** The suite's blocks about the keys and delays of a Laravel queue, on a real server (RED-9). */
 class LaravelConformanceTest {
@@ -50,9 +50,9 @@ class LaravelConformanceTest {
     push(c, queue, Duration.ofHours(1));
 
     JsonNode keys = c.fields().object("expect");
-    assertThat(broker.list(keys.get("ready").asText())).hasSize(1);
-    assertThat(broker.list(keys.get("notify").asText())).hasSize(1);
-    assertThat(broker.run(Command.ZCARD, keys.get("delayed").asText())).isEqualTo("1");
+    assertThat(broker.list(keys.get("ready").asString())).hasSize(1);
+    assertThat(broker.list(keys.get("notify").asString())).hasSize(1);
+    assertThat(broker.run(Command.ZCARD, keys.get("delayed").asString())).isEqualTo("1");
   }
 
   /** The script reads the server's clock, so the case's score is moved to that time. */

@@ -8,12 +8,12 @@ import com.babelqueue.connect.conformance.Fields;
 import com.babelqueue.connect.conformance.SuiteDirectories;
 import com.babelqueue.connect.conformance.SuiteTests;
 import com.babelqueue.connect.contract.SendProbe;
-import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.TestFactory;
+import tools.jackson.databind.JsonNode;
 
 /** The suite's block about delays, put to what makes the entries of a request. */
 class SqsDelayConformanceTest {
@@ -41,7 +41,7 @@ class SqsDelayConformanceTest {
     BatchEntry entry = new EntryFactory(config).entry(send, queue);
 
     JsonNode expected = fields.value("expect");
-    if (expected.asText().equals("reject")) {
+    if (expected.asString().equals("reject")) {
       assertThat(entry).isNull();
       assertThat(send.outcome(Duration.ZERO).reason()).isEqualTo("delay");
     } else {

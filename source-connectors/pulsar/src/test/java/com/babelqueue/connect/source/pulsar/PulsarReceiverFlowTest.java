@@ -417,7 +417,7 @@ class PulsarReceiverFlowTest extends ReceiverFixture {
 
   /** The client gives each new consumer a random name. */
   private static List<String> consumerNames(String topic) throws Exception {
-    return broker.admin().subscription(topic).path("consumers").findValuesAsText("consumerName");
+    return broker.admin().subscription(topic).path("consumers").findValuesAsString("consumerName");
   }
 
   /** A seek can cost its client the connection, and the broker's own client would send twice. */

@@ -92,7 +92,7 @@ class WriterSchemasTest extends ReceiverFixture {
 
     assertThat(copy.getSchemaVersion()).isNotEmpty();
     assertThat(copy.getProperties()).containsOnlyKeys("bq-error-reason");
-    assertThat(broker.admin().schema(topic + ".dlq").path("type").asText()).isEqualTo("INT32");
+    assertThat(broker.admin().schema(topic + ".dlq").path("type").asString()).isEqualTo("INT32");
   }
 
   @Test

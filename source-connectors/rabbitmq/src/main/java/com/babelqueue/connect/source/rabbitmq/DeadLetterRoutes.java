@@ -6,7 +6,6 @@ import com.babelqueue.connect.broker.rabbitmq.ManagementApi.Binding;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.source.DeadLetterGraph.Route;
 import com.babelqueue.connect.source.DeadLetterGraph.Traffic;
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Reads where the queues of a virtual host send their dead letters. Stateless. */
 final class DeadLetterRoutes {
@@ -33,12 +33,12 @@ final class DeadLetterRoutes {
     Set<String> withTimeToLive =
         copies.stream()
             .filter(queue -> !setting(queue, "message-ttl").isMissingNode())
-            .map(queue -> queue.path("name").asText())
+            .map(queue -> queue.path("name").asString(""))
             .collect(Collectors.toSet());
     for (JsonNode queue : copies) {
-      String name = queue.path("name").asText();
-      String exchange = setting(queue, "dead-letter-exchange").textValue();
-      String key = setting(queue, "dead-letter-routing-key").textValue();
+      String name = queue.path("name").asString("");
+      String exchange = setting(queue, "dead-letter-exchange").stringValue(null);
+      String key = setting(queue, "dead-letter-routing-key").stringValue(null);
       if (exchange == null || (exchange.isEmpty() && key == null)) {
         continue;
       }

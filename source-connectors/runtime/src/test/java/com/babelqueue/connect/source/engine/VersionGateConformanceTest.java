@@ -8,7 +8,6 @@ import com.babelqueue.connect.conformance.Case;
 import com.babelqueue.connect.conformance.Fields;
 import com.babelqueue.connect.conformance.SuiteDirectories;
 import com.babelqueue.connect.conformance.SuiteTests;
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -16,6 +15,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.TestFactory;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The suite's blocks about how a message is settled after the version gate has refused it. One
@@ -38,10 +38,10 @@ class VersionGateConformanceTest {
 
   private static void settle(Case c) throws InterruptedException {
     Fields fields = c.fields();
-    String expected = fields.object("expect").get("outcome").asText();
+    String expected = fields.object("expect").get("outcome").asString();
     Assumptions.assumeFalse(expected.equals("ack"), "a source never discards a refused message");
     for (JsonNode incoming : c.shared().value("incoming_bodies")) {
-      assertThat(outcome(fields, incoming.get("body").asText())).isEqualTo(expected);
+      assertThat(outcome(fields, incoming.get("body").asString())).isEqualTo(expected);
     }
   }
 
