@@ -15,6 +15,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
@@ -36,8 +37,8 @@ import java.util.stream.Collectors;
  * for. What a dependency has shaded itself is listed as well, where its own jar or {@code
  * shaded.txt} says so.
  *
- * <p>The build compiles and runs this file: it takes a second and works offline. CycloneDX's
- * Maven plugin takes ten for each jar, runs only online, and sees nothing of what is shaded.
+ * <p>The build compiles and runs this file: it takes a second and works offline. CycloneDX's Maven
+ * plugin takes ten for each jar, runs only online, and sees nothing of what is shaded.
  *
  * <p>A component is written as {@code group:name:version} throughout.
  */
@@ -45,7 +46,9 @@ final class PluginSbom {
   /** Where the Pulsar connectors put a library in place of the one that the client has shaded. */
   private static final String SHADED = "org/apache/pulsar/shade/";
 
-  private static final String AWS_SDK = "software/amazon/awssdk/";
+  /** The packages whose classes the SQS connectors move into a subpackage of their own. */
+  private static final List<String> RELOCATED =
+      List.of("software/amazon/awssdk/", "org/apache/hc/");
 
   /** Where a jar has its classes for newer versions of Java. */
   private static final Pattern VERSION = Pattern.compile("META-INF/versions/\\d+/");
@@ -110,8 +113,10 @@ final class PluginSbom {
   }
 
   private static String relocated(String name) {
-    if (name.startsWith(AWS_SDK)) {
-      return AWS_SDK + "babelqueue/" + name.substring(AWS_SDK.length());
+    for (String prefix : RELOCATED) {
+      if (name.startsWith(prefix)) {
+        return prefix + "babelqueue/" + name.substring(prefix.length());
+      }
     }
     if (name.startsWith(NETTY_NATIVE)) {
       return name.replace("libnetty", "liborg_apache_pulsar_shade_netty");

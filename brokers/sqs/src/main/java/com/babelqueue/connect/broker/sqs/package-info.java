@@ -6,9 +6,8 @@
  * {@link com.babelqueue.connect.broker.sqs.SqsFailures} distinguishes an outage from a wrong
  * setting.
  *
- * <p>This package logs no secret at any level. The Apache HTTP client's wire log is switched off by
- * {@code commons-logging.properties}, and {@link com.babelqueue.connect.logging.ClientLogger} keeps
- * session tokens out of the AWS SDK's log.
+ * <p>This package logs no secret at any level. {@link com.babelqueue.connect.logging.ClientLogger}
+ * switches off the loggers of the AWS SDK and its HTTP clients that would write one.
  */
 @NullMarked
 package com.babelqueue.connect.broker.sqs;

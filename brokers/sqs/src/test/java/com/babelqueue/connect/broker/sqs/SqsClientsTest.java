@@ -8,6 +8,7 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.survey.QueueFacts.State;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.harness.LogCapture;
+import com.babelqueue.connect.logging.ClientLogger;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -171,8 +172,7 @@ class SqsClientsTest {
       assertThat(aws.requests().get(0).getFirst("X-Amz-Security-Token"))
           .isEqualTo("CANARY-ROLE-TOKEN");
       assertThat(log.events()).isPositive();
-      // That logger is silenced where the plugin jars are built; noSecretIsInAnyLogLine tries them.
-      assertThat(log.lines()).allMatch(line -> line.contains(".DefaultV4RequestSigner - "));
+      assertThat(log.lines()).allMatch(SqsClientsTest::isSilencedInPlugins);
     }
   }
 
@@ -326,8 +326,17 @@ class SqsClientsTest {
       assertThat(clients.sqs().receiveMessage(r -> r.queueUrl(url)).messages()).hasSize(1);
 
       assertThat(log.events()).isPositive();
-      assertThat(log.lines()).isEmpty();
+      assertThat(log.lines()).allMatch(SqsClientsTest::isSilencedInPlugins);
     }
+  }
+
+  /**
+   * Whether a captured line's logger is off in the plugin jars, where clients log through {@link
+   * ClientLogger}. {@code noSecretIsInAnyLogLine} tests the jars themselves.
+   */
+  private static boolean isSilencedInPlugins(String line) {
+    String loggerName = line.split(" ", 3)[1];
+    return !ClientLogger.getLogger(loggerName).isDebugEnabled();
   }
 
   private static SqsClients open() throws BrokerException {

@@ -11,11 +11,11 @@ class SqsSourcePluginIT extends SourcePluginContract {
     super(
         19,
         "software/amazon/awssdk/babelqueue/services/sts/StsClient.class",
-        "software/amazon/awssdk/babelqueue/http/apache/ApacheHttpClient.class",
+        "software/amazon/awssdk/babelqueue/http/apache5/Apache5HttpClient.class",
+        "org/apache/hc/babelqueue/client5/http/classic/HttpClient.class",
         "software/amazon/awssdk/babelqueue/regions/internal/region/endpoints.json",
         "META-INF/software.amazon.awssdk/sqs/version.properties",
-        "mozilla/public-suffix-list.txt",
-        "commons-logging.properties");
+        "org/publicsuffix/list/effective_tld_names.dat");
   }
 
   @Override

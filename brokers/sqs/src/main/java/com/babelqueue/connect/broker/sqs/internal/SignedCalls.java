@@ -112,7 +112,7 @@ final class SignedCalls {
           if (System.nanoTime() - deadline >= 0) {
             throw ApiCallTimeoutException.create(limit.toMillis());
           }
-          // Apache's exception for a response that is not HTTP has no message.
+          // Some exceptions of the HTTP client have no message.
           String problem =
               "Unable to execute HTTP request: "
                   + Objects.toString(e.getMessage(), e.getClass().getSimpleName());
@@ -242,7 +242,8 @@ final class SignedCalls {
       return request.call();
     } catch (IllegalStateException e) {
       // Apache's client shuts its pool down when it is closed, and also after an OutOfMemoryError.
-      throw new IOException("the connection pool is closed", e);
+      // It throws the same type for a call that is aborted while it waits for a connection.
+      throw new IOException("the connection pool is closed or exhausted", e);
     }
   }
 
