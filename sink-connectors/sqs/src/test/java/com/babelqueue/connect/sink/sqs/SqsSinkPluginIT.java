@@ -8,7 +8,7 @@ import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
 class SqsSinkPluginIT extends SinkPluginContract {
   SqsSinkPluginIT() {
     super(
-        14,
+        16,
         "software/amazon/awssdk/babelqueue/services/sts/StsClient.class",
         "software/amazon/awssdk/babelqueue/http/apache5/Apache5HttpClient.class",
         "org/apache/hc/babelqueue/client5/http/classic/HttpClient.class",

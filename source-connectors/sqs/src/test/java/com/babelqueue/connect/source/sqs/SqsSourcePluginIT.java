@@ -9,7 +9,7 @@ import java.util.Map;
 class SqsSourcePluginIT extends SourcePluginContract {
   SqsSourcePluginIT() {
     super(
-        19,
+        21,
         "software/amazon/awssdk/babelqueue/services/sts/StsClient.class",
         "software/amazon/awssdk/babelqueue/http/apache5/Apache5HttpClient.class",
         "org/apache/hc/babelqueue/client5/http/classic/HttpClient.class",
