@@ -8,6 +8,7 @@ import tools.jackson.core.TokenStreamFactory;
 import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonFactoryBuilder;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -67,6 +68,14 @@ public final class JsonMappers {
   /** Returns the shared mapper without further features. */
   public static JsonMapper plain() {
     return Plain.MAPPER;
+  }
+
+  /**
+   * Returns a string's content, or the JSON text of any other value. {@link JsonNode#toString}
+   * would refuse half of the depth that can be read.
+   */
+  public static String text(JsonNode value) {
+    return value.isString() ? value.stringValue() : plain().writeValueAsString(value);
   }
 
   /**

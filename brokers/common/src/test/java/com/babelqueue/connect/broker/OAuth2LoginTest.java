@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Providers differ in whether they decode the client's id and secret. */
 class OAuth2LoginTest {
   private HttpServer provider;
+  private volatile String granted = "{\"access_token\":\"granted\"}";
 
   @AfterEach
   void stop() {
@@ -46,6 +47,18 @@ class OAuth2LoginTest {
     assertThatThrownBy(login::token)
         .isInstanceOfSatisfying(
             BrokerException.class, e -> assertThat(e.setting()).isEqualTo("mq.oauth2.client.id"));
+  }
+
+  @Test
+  void aResponseThatIsNotJsonIsAnOutageAndIsNotQuoted() throws Exception {
+    OAuth2Login login = loginAtProviderOf("app/1", "a+b%c=");
+    granted = "access_token=granted";
+
+    assertThatThrownBy(login::token)
+        .isInstanceOfSatisfying(BrokerException.class, e -> assertThat(e.isRetriable()).isTrue())
+        .hasMessageContaining("gave no valid response")
+        .hasMessageNotContaining("access_token")
+        .hasNoCause();
   }
 
   @Test
@@ -83,8 +96,7 @@ class OAuth2LoginTest {
                 OAuth2Login.basic(id, secret)
                     .equals(call.getRequestHeaders().getFirst("Authorization"));
             call.sendResponseHeaders(known ? 200 : 401, 0);
-            call.getResponseBody()
-                .write((known ? "{\"access_token\":\"granted\"}" : "{}").getBytes(UTF_8));
+            call.getResponseBody().write((known ? granted : "{}").getBytes(UTF_8));
           }
         });
     provider.start();

@@ -129,6 +129,23 @@ class ArrowsTest {
   }
 
   @Test
+  void onePlaceBuildsJsonMappers() {
+    noClasses()
+        .that()
+        .doNotHaveSimpleName("JsonMappers")
+        .should()
+        .callCodeUnitWhere(
+            DescribedPredicate.describe(
+                "a mapper or factory is created without our limits",
+                call ->
+                    call.getTargetOwner()
+                            .getName()
+                            .matches("tools\\.jackson\\..*(Mapper|JsonFactory(Builder)?)")
+                        && call.getName().matches("<init>|builder.*|shared")))
+        .check(Modules.all().shippedClasses());
+  }
+
+  @Test
   void transformsStartNoThreads() {
     noClasses()
         .that(areIn("smt"))

@@ -16,6 +16,7 @@ import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
 import com.babelqueue.connect.testbroker.rabbitmq.SharedRabbitMq;
 import com.rabbitmq.client.Channel;
 import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -294,6 +295,27 @@ class RabbitMqQueueListingTest {
     assertFault("rabbitmq.management.url", "rabbitmq.virtual.host", "nowhere");
     assertFault("rabbitmq.username", "rabbitmq.username", "stranger");
     assertFault(null, "rabbitmq.management.url", "http://127.0.0.1:1");
+  }
+
+  @Test
+  void aProxysPageInPlaceOfTheListIsAnOutage() throws IOException {
+    HttpServer proxy =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    proxy.createContext(
+        "/",
+        call -> {
+          try (call) {
+            call.sendResponseHeaders(200, 0);
+            call.getResponseBody().write("<html>Sign in</html>".getBytes(UTF_8));
+          }
+        });
+    proxy.start();
+    try {
+      assertFault(
+          null, "rabbitmq.management.url", "http://127.0.0.1:" + proxy.getAddress().getPort());
+    } finally {
+      proxy.stop(0);
+    }
   }
 
   @ParameterizedTest
