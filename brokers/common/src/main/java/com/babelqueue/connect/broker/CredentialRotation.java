@@ -34,7 +34,7 @@ final class CredentialRotation {
   /** Matches the authentication settings whose type is not {@code PASSWORD}. */
   private static final Pattern AUTH_KEYS =
       Pattern.compile(
-          ".*\\.(username|access\\.key\\.id|(oauth2|servicebus)\\.client\\.id"
+          ".*\\.(username|access\\.key\\.id|oauth2\\.client\\.id"
               + "|(truststore|keystore|certificate)\\.location)");
 
   /** Matches the authentication settings that are passed through to a client. */

@@ -1,11 +1,11 @@
 package com.babelqueue.connect.broker;
 
+import com.babelqueue.connect.broker.model.dialect.Dialects;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
@@ -17,12 +17,6 @@ import org.apache.kafka.common.config.ConfigValue;
  * empty string if there is none. Stateless.
  */
 public final class FormValues {
-  /** Matches the settings without a default in which an empty value turns something off. */
-  private static final Pattern OFF_IF_EMPTY =
-      Pattern.compile("message\\..*|.*redis\\.client\\.name");
-
-  /** Matches the start of a URI that has a user and no password. */
-  private static final Pattern USER_ALONE = Pattern.compile("\\w+://[^:/@]+@");
 
   private FormValues() {}
 
@@ -47,25 +41,18 @@ public final class FormValues {
       if (key.defaultValue == null
           && value != null
           && value.isBlank()
-          && !isPasswordOfNamedUser(key.name, props)
-          && (!OFF_IF_EMPTY.matcher(key.name).matches() || hasWholeGroup(def, key, props))) {
+          && Dialects.ALL.stream().noneMatch(broker -> broker.allowsEmptyPassword(key.name, props))
+          && (!isOffIfEmpty(key.name) || hasWholeGroup(def, key, props))) {
         kept.remove(key.name);
       }
     }
     return kept;
   }
 
-  /** A Redis user's password may be empty. Without any, the client connects as the default user. */
-  private static boolean isPasswordOfNamedUser(String key, Map<String, String> props) {
-    if (!key.endsWith("redis.password") && !key.endsWith("redis.sentinel.password")) {
-      return false;
-    }
-    String prefix = key.substring(0, key.lastIndexOf('.'));
-    String user = Objects.toString(props.get(prefix + ".username"), "");
-    String uri = Objects.toString(props.get(prefix + ".uri"), "");
-    String login = Objects.toString(props.get(prefix + ".login"), "password");
-    return login.strip().equalsIgnoreCase("password")
-        && (uri.contains("@") ? USER_ALONE.matcher(uri).lookingAt() : !user.isBlank());
+  /** Whether an empty value turns something off in this setting, which has no default. */
+  private static boolean isOffIfEmpty(String key) {
+    return key.startsWith("message.")
+        || Dialects.ALL.stream().anyMatch(broker -> broker.isOffIfEmpty(key));
   }
 
   private static boolean hasWholeGroup(ConfigDef def, ConfigKey member, Map<String, String> props) {

@@ -1,7 +1,10 @@
 package com.babelqueue.connect.broker;
 
+import com.babelqueue.connect.broker.model.dialect.BrokerDialect;
+import com.babelqueue.connect.broker.model.dialect.Dialects;
 import com.babelqueue.connect.config.WildcardPattern;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Decides which headers are copied between a broker and Kafka, by name patterns in which {@code *}
@@ -9,10 +12,10 @@ import java.util.List;
  */
 public final class HeaderFilter {
   /**
-   * The Pulsar schema header, which is copied unless explicitly excluded, since a body may be
-   * misread without it.
+   * The headers that are copied unless explicitly excluded, since a body may be misread without
+   * them.
    */
-  public static final String PULSAR_SCHEMA = "pulsar.schema";
+  private static final Set<String> ESSENTIAL = Dialects.union(BrokerDialect::essentialHeaders);
 
   private final List<WildcardPattern> include;
   private final List<WildcardPattern> exclude;
@@ -29,8 +32,7 @@ public final class HeaderFilter {
 
   public boolean carries(String name) {
     return carriesAll
-        || ((name.equals(PULSAR_SCHEMA) || anyMatches(include, name))
-            && !anyMatches(exclude, name));
+        || ((ESSENTIAL.contains(name) || anyMatches(include, name)) && !anyMatches(exclude, name));
   }
 
   private static boolean anyMatches(List<WildcardPattern> patterns, String name) {

@@ -1,7 +1,10 @@
 package com.babelqueue.connect.broker;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.URLEncoder;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +52,11 @@ public final class HttpAddress implements ConfigDef.Validator {
               + ": the URL has a user or password, which would be ignored; use the authentication settings");
     }
     return uri;
+  }
+
+  /** Encodes a name as one segment of a URL's path. */
+  public static String segment(String name) {
+    return URLEncoder.encode(name, UTF_8).replace("+", "%20");
   }
 
   @Override

@@ -5,7 +5,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
-import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -115,9 +115,10 @@ public record ProtocolCheck(
     if (first != null && first.isPresent()) {
       return first.get();
     }
-    Set<WireProtocol> others = EnumSet.complementOf(EnumSet.of(expected));
+    List<WireProtocol> others =
+        WireProtocol.all().stream().filter(other -> other != expected).toList();
     others.forEach(other -> ask(address, other, responses));
-    Set<WireProtocol> spoken = EnumSet.noneOf(WireProtocol.class);
+    Set<WireProtocol> spoken = new HashSet<>();
     long deadline = System.nanoTime() + MAX_WAIT.toNanos();
     int open = others.size() + (first == null ? 1 : 0);
     for (; open > 0 && !spoken.contains(expected); open--) {
@@ -128,7 +129,9 @@ public record ProtocolCheck(
       }
       next.ifPresent(spoken::add);
     }
-    return spoken.contains(expected) ? expected : spoken.stream().findFirst().orElse(null);
+    return spoken.contains(expected)
+        ? expected
+        : others.stream().filter(spoken::contains).findFirst().orElse(null);
   }
 
   private static void ask(

@@ -3,8 +3,8 @@ package com.babelqueue.connect.cli.check;
 import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.Finding;
-import com.babelqueue.connect.broker.rules.JobIdLists;
 import com.babelqueue.connect.broker.rules.SettingRules;
+import com.babelqueue.connect.broker.rules.dialect.DialectRules;
 import com.babelqueue.connect.broker.validation.MisreadValues;
 import com.babelqueue.connect.broker.validation.UnknownSettings;
 import com.babelqueue.connect.cli.connector.ConnectorFile;
@@ -45,7 +45,7 @@ final class FileRules {
       TransformSteps.unlistedPredicate(connector.view(), transform).ifPresent(problems::add);
     }
     if (connector.isOurs()) {
-      problems.addAll(JobIdLists.of(connector.view()));
+      problems.addAll(DialectRules.ask(rules -> rules.ofFile(connector.view())));
       problems.addAll(SettingRules.of(connector.view(), false));
     } else {
       problems.addAll(ConverterRules.ofForeign(connector.view()));

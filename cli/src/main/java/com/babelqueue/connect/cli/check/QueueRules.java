@@ -1,16 +1,18 @@
 package com.babelqueue.connect.cli.check;
 
-import com.babelqueue.connect.broker.model.BrokerFacts;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.dialect.BrokerDialect;
+import com.babelqueue.connect.broker.model.dialect.QueueAddress;
 import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.dialect.DialectRules;
 import com.babelqueue.connect.broker.survey.QueueFacts;
 import com.babelqueue.connect.broker.survey.QueueFacts.State;
 import com.babelqueue.connect.broker.survey.SurveyResult;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.console.Terminal;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -23,12 +25,9 @@ final class QueueRules {
    */
   private static final int MAX_PER_KIND = 5;
 
-  /** The Pulsar schema types that accept any message body. */
-  private static final Set<String> UNTYPED = Set.of("NONE", "BYTES", "STRING");
-
   private final ConnectorState connector;
   private final ConnectorSettings settings;
-  private final BrokerFacts broker;
+  private final BrokerDialect broker;
   private final SurveyResult queues;
   private final Topology topology;
 
@@ -41,10 +40,14 @@ final class QueueRules {
   }
 
   List<Finding> all() {
-    List<Function<QueueFacts, Optional<Finding>>> rules =
-        connector.isSource()
-            ? List.of(this::misspelt, this::newGroup)
-            : List.of(this::misspelt, this::unsubscribed, this::schema, this::mixedBatches);
+    List<Function<QueueFacts, Optional<Finding>>> rules = new ArrayList<>();
+    rules.add(this::misspelt);
+    if (connector.isSource()) {
+      rules.add(this::newGroup);
+    } else {
+      rules.add(this::unsubscribed);
+      rules.addAll(DialectRules.ask(own -> own.ofDestinations(settings)));
+    }
     return rules.stream()
         .flatMap(
             rule -> queues.used().flatMap(queue -> rule.apply(queue).stream()).limit(MAX_PER_KIND))
@@ -147,14 +150,14 @@ final class QueueRules {
   }
 
   private Optional<Finding> unsubscribed(QueueFacts queue) {
-    // The Artemis sink gives this warning itself, since it also checks diverts.
+
     boolean discards =
         QueueFacts.TOPIC.equals(queue.kind)
             && List.of().equals(queue.subscriptions)
-            && !broker.equals(BrokerFacts.ARTEMIS);
+            && !broker.checksSubscriptions();
     return discards
             && queue.state != State.MISSING
-            && !topology.isReceived(QueueAddress.of(connector, queue.name))
+            && !topology.isReceived(QueueAddress.of(connector.view(), queue.name))
         ? Optional.of(
             Finding.warning(
                 broker.destinationKey(),
@@ -163,37 +166,5 @@ final class QueueRules {
                     + " has no subscription, so a consumer that subscribes later can miss the messages",
                 "Subscribe before the sink starts."))
         : Optional.empty();
-  }
-
-  private Optional<Finding> schema(QueueFacts queue) {
-    String key = "pulsar.schema.validation";
-    return queue.schema == null || UNTYPED.contains(queue.schema) || settings.has(key)
-        ? Optional.empty()
-        : Optional.of(
-            Finding.warning(
-                key,
-                "Topic %s has a schema of type %s, but the sink does not validate bodies against it, so consumers can read wrong values"
-                    .formatted(queue.name, queue.schema),
-                "To dead-letter bodies that do not match, set %s=true. To send all bodies without this warning, set it to false."
-                    .formatted(key)));
-  }
-
-  private Optional<Finding> mixedBatches(QueueFacts queue) {
-    String key = "pulsar.batching";
-    return queue
-        .knownSubscriptions()
-        .filter(subscription ->
-            "Key_Shared".equals(subscription.type)
-                && !settings.is(key, "key", "none")
-                && !settings.isUnknown(key))
-        .findFirst()
-        .map(subscription ->
-            Finding.warning(
-                key,
-                "The subscription %s of %s is Key_Shared, and the sink's batches mix keys, so one key's messages go to several consumers"
-                    .formatted(subscription.name, queue.name),
-                broker.skipsByOffset(settings)
-                    ? "Set " + key + "=none."
-                    : "Set " + key + "=key, which keeps the order of each key only."));
   }
 }

@@ -1,13 +1,10 @@
 package com.babelqueue.connect.cli.check;
 
-import static com.babelqueue.connect.broker.model.BrokerFact.DEAD_LETTER_KEY;
-import static com.babelqueue.connect.broker.model.BrokerFact.PATTERN_KEY;
-import static com.babelqueue.connect.broker.model.BrokerFact.SELECTOR_KEY;
-
-import com.babelqueue.connect.broker.model.BrokerFacts;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.model.ParkedQueues;
+import com.babelqueue.connect.broker.model.dialect.BrokerDialect;
+import com.babelqueue.connect.broker.model.dialect.QueueAddress;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.config.WildcardPattern;
 import java.util.List;
@@ -22,28 +19,21 @@ import java.util.stream.Stream;
  */
 record SourceQueue(ConnectorState source, String setting, QueueAddress address) {
 
-  private static final String SESSIONS = BrokerFacts.SERVICE_BUS.readsGroupsKey();
-  private static final String REGEX = BrokerFacts.PULSAR.get(PATTERN_KEY);
-
   static Stream<SourceQueue> allOf(ConnectorState source) {
 
-    boolean regex = !source.setting(REGEX).isEmpty();
-    String key = regex ? REGEX : source.broker().queuesKey();
+    BrokerDialect broker = source.broker();
+    boolean regex = source.view().has(broker.patternKey());
+    String key = regex ? broker.patternKey() : broker.queuesKey();
     List<String> names = regex ? List.of(source.setting(key)) : source.list(key);
-    return names.stream().map(name -> new SourceQueue(source, key, QueueAddress.of(source, name)));
+    return names.stream()
+        .map(name -> new SourceQueue(source, key, QueueAddress.of(source.view(), name)));
   }
 
   /**
-   * Whether the source receives a destination's messages, directly or through a Service Bus topic
-   * or Artemis address.
+   * Whether the source receives a destination's messages, directly or through a topic or address.
    */
   boolean receives(QueueAddress destination) {
-    String parent =
-        switch (address.broker()) {
-          case "servicebus" -> address.name().replaceFirst("/subscriptions/[^/]+$", "");
-          case "artemis" -> address.name().replaceFirst("::.*", "");
-          default -> address.name();
-        };
+    String parent = address.broker().parentOf(address.name());
     return address.isOnBrokerOf(destination)
         && (matches(destination) || parent.equals(destination.name()));
   }
@@ -52,12 +42,12 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
    * Whether the two sources are competing consumers, so that each message reaches only one of them.
    */
   boolean competesWith(SourceQueue other) {
-    String selector = source.setting(SELECTOR_KEY);
-    String otherSelector = other.source.setting(SELECTOR_KEY);
+    String selector = source.setting(source.broker().selectorKey());
+    String otherSelector = other.source.setting(other.source.broker().selectorKey());
     return address.isOnBrokerOf(other.address)
         && (matches(other.address) || other.matches(address))
         && source.subscription().equals(other.source.subscription())
-        && source.view().is(SESSIONS, "true") == other.source.view().is(SESSIONS, "true")
+        && readsSessions() == other.readsSessions()
         && (selector.equals(otherSelector) || selector.isEmpty() || otherSelector.isEmpty());
   }
 
@@ -76,11 +66,11 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
 
   /** Returns the Kafka topic to which the source writes a queue's messages. */
   String topicFor(QueueAddress queue) {
-    return source.setting(Keys.KAFKA_TOPIC).replace("${queue}", shortName(queue));
+    return source.setting(Keys.KAFKA_TOPIC).replace("${queue}", queue.shortName());
   }
 
   boolean matches(QueueAddress queue) {
-    boolean wildcard = setting.equals(REGEX) || address.name().contains("*");
+    boolean wildcard = isRegex() || address.name().contains("*");
     return matchesName(queue) && !(wildcard && isSkipped(queue));
   }
 
@@ -90,66 +80,39 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
    */
   private boolean isSkipped(QueueAddress queue) {
     ConnectorSettings view = source.view();
-    boolean skipsDeadLetters = !view.is("queues.include.dead.letters", "true");
-    boolean byName =
-        switch (address.broker()) {
-          case "redis" ->
-              skipsDeadLetters && (queue.name().endsWith(".dlq") || isDeadLetterQueue(queue));
-          case "pulsar" ->
-              (view.rejects() && isDeadLetterQueue(queue))
-                  || hasSkippedEnding(queue, !skipsDeadLetters);
-          case "servicebus" -> queue.name().matches(".*/(\\$deadletterqueue|subscriptions/.*)");
-          default -> false;
-        };
-    return byName
+    return address.broker().skipsByName(view, address, queue)
         || isExcluded(queue)
-        || (skipsDeadLetters && !setting.equals(REGEX) && isParked(queue));
+        || (!view.includesDeadLetterQueues() && !isRegex() && isParked(queue));
   }
 
-  private boolean hasSkippedEnding(QueueAddress topic, boolean includesDeadLetters) {
-    return ParkedQueues.skippedByPulsar(shortName(address), includesDeadLetters).stream()
-        .anyMatch(ending -> shortName(topic).matches(".+" + ending));
+  private boolean isRegex() {
+    return !setting.isEmpty() && setting.equals(source.broker().patternKey());
+  }
+
+  private boolean readsSessions() {
+    return source.broker().hasSessions() && source.broker().readsGroups(source.view());
   }
 
   private boolean isExcluded(QueueAddress queue) {
-    return source.list("queues.exclude").stream().anyMatch(entry -> excludes(entry, queue));
+    return source.list("queues.exclude").stream()
+        .anyMatch(entry -> queue.isExcludedBy(source.view(), entry));
   }
 
   /** Whether the wildcard skips a queue of parked failures, provided that its origin exists. */
   private boolean isParked(QueueAddress queue) {
-    Predicate<String> excluded = origin -> isExcluded(QueueAddress.of(source, origin));
-    Predicate<String> matched = origin -> matchesName(QueueAddress.of(source, origin));
+    Predicate<String> excluded = origin -> isExcluded(QueueAddress.of(source.view(), origin));
+    Predicate<String> matched = origin -> matchesName(QueueAddress.of(source.view(), origin));
     return ParkedQueues.isParked(
         queue.name(),
-        ParkedQueues.areWantedBy(shortName(address)),
+        ParkedQueues.areWantedBy(address.shortName()),
         matched.and(excluded.negate()),
         excluded);
   }
 
-  private boolean isDeadLetterQueue(QueueAddress queue) {
-    String template = source.broker().get(DEAD_LETTER_KEY);
-    return excludes(source.view().text(template, "*.dlq").replaceAll("\\$\\{\\w+}", "*"), queue);
-  }
-
-  /**
-   * Whether an exclusion matches a queue. An exclusion without an address or namespace applies to
-   * every address or namespace.
-   */
-  private boolean excludes(String entry, QueueAddress queue) {
-    WildcardPattern excluded = new WildcardPattern(QueueAddress.of(source, entry).name());
-    return excluded.matches(queue.name()) || excluded.matches(shortName(queue));
-  }
-
-  private static String shortName(QueueAddress queue) {
-    return queue.broker().equals("pulsar")
-        ? queue.name().replaceFirst(".*/", "")
-        : queueName(queue);
-  }
-
   private boolean matchesName(QueueAddress queue) {
-    if (!setting.equals(REGEX)) {
-      // An Artemis wildcard may match the queue's name or the full address::queue.
-      return new WildcardPattern(queueName(address)).matches(queueName(queue))
+    if (!isRegex()) {
+      // A wildcard may match the queue's own name, or the name with its address.
+      return new WildcardPattern(address.ownName()).matches(queue.ownName())
           || new WildcardPattern(address.name()).matches(queue.name());
     }
     try {
@@ -158,9 +121,5 @@ record SourceQueue(ConnectorState source, String setting, QueueAddress address) 
       // The worker's validation reports this mistake.
       return false;
     }
-  }
-
-  private static String queueName(QueueAddress queue) {
-    return queue.broker().equals("artemis") ? queue.name().replaceFirst(".*::", "") : queue.name();
   }
 }

@@ -1,9 +1,7 @@
 package com.babelqueue.connect.cli.check;
 
-import static com.babelqueue.connect.broker.model.BrokerFact.EXCHANGE_KEY;
-import static com.babelqueue.connect.broker.model.BrokerFact.ROUTING_KEY;
-
 import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.model.dialect.QueueAddress;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.survey.QueueFacts;
 import com.babelqueue.connect.broker.survey.SurveyResult;
@@ -99,7 +97,7 @@ final class Topology {
       return;
     }
     for (String topic : sink.topicsRead(topics)) {
-      QueueAddress destination = QueueAddress.of(sink, template.replace("${topic}", topic));
+      QueueAddress destination = QueueAddress.of(sink.view(), template.replace("${topic}", topic));
       for (SourceQueue queue : queues) {
         ConnectorState source = queue.source();
         if (queue.receives(destination) && !source.mayRoute() && !source.mayUseAnotherCluster()) {
@@ -151,14 +149,14 @@ final class Topology {
 
   /** Whether two sinks each read all records of a topic, and send them to the same destination. */
   private static boolean duplicates(ConnectorState sink, ConnectorState other) {
-    QueueAddress own = QueueAddress.of(sink, sink.setting(sink.queueKey()));
-    QueueAddress theirs = QueueAddress.of(other, other.setting(other.queueKey()));
+    QueueAddress own = QueueAddress.of(sink.view(), sink.setting(sink.queueKey()));
+    QueueAddress theirs = QueueAddress.of(other.view(), other.setting(other.queueKey()));
     Set<String> topics = new TreeSet<>(sink.list(Keys.TOPICS));
     topics.addAll(other.list(Keys.TOPICS));
     return !sink.group().equals(other.group())
         && own.isOnBrokerOf(theirs)
         && own.name().equals(theirs.name())
-        && Stream.of(EXCHANGE_KEY, ROUTING_KEY)
+        && Stream.of(sink.broker().exchangeKey(), sink.broker().routingKey())
             .allMatch(key -> sink.setting(key).equals(other.setting(key)))
         && (topics.isEmpty()
             ? sink.setting(Keys.TOPICS_REGEX).equals(other.setting(Keys.TOPICS_REGEX))
@@ -174,12 +172,13 @@ final class Topology {
 
   /** Whether a deployed connector, or another planned one, has this queue in its settings. */
   boolean isNamedElsewhere(ConnectorState connector, String queue) {
-    QueueAddress wanted = QueueAddress.of(connector, queue);
+    QueueAddress wanted = QueueAddress.of(connector.view(), queue);
     return Stream.concat(
             deployed.stream(),
             planned.stream().filter(other -> !other.name().equals(connector.name())))
         .flatMap(other ->
-            other.destinations(other.queueKey()).stream().map(name -> QueueAddress.of(other, name)))
+            other.destinations(other.queueKey()).stream()
+                .map(name -> QueueAddress.of(other.view(), name)))
         .anyMatch(other -> other.isOnBrokerOf(wanted) && other.name().equals(wanted.name()));
   }
 
@@ -194,7 +193,7 @@ final class Topology {
    * @param ofSource whether the broker shows that a source has used the subscription
    */
   boolean mayReplace(ConnectorState source, String queue, String subscription, boolean ofSource) {
-    QueueAddress address = QueueAddress.of(source, queue);
+    QueueAddress address = QueueAddress.of(source.view(), queue);
     List<ConnectorState> readers =
         all.stream()
             .filter(reader -> reader.isOurSource() && reader.subscription().equals(subscription))
@@ -213,7 +212,7 @@ final class Topology {
    * old}.
    */
   boolean isStillRead(ConnectorState old, String queue) {
-    SourceQueue was = new SourceQueue(old, "", QueueAddress.of(old, queue));
+    SourceQueue was = new SourceQueue(old, "", QueueAddress.of(old.view(), queue));
     // Ignores the broker's address for the updated source, since the update may spell that address
     // differently.
     return neededQueues.stream()
@@ -226,8 +225,10 @@ final class Topology {
   }
 
   private static boolean mayShareNamespace(ConnectorState first, ConnectorState other) {
-    return QueueAddress.namespaceOf(first)
-        .flatMap(own -> QueueAddress.namespaceOf(other).map(own::equals))
+    return first
+        .broker()
+        .namespaceOf(first.view())
+        .flatMap(own -> other.broker().namespaceOf(other.view()).map(own::equals))
         .orElse(true);
   }
 
@@ -252,12 +253,12 @@ final class Topology {
         source.name(),
         found.queues().stream()
             .filter(queue -> queue.state == QueueFacts.State.SKIPPED)
-            .map(queue -> QueueAddress.of(source, queue.name).name())
+            .map(queue -> QueueAddress.of(source.view(), queue.name).name())
             .collect(Collectors.toSet()));
   }
 
   private static boolean mayRead(ConnectorState deployed, ConnectorState planned, String queue) {
-    SourceQueue wanted = new SourceQueue(planned, "", QueueAddress.of(planned, queue));
+    SourceQueue wanted = new SourceQueue(planned, "", QueueAddress.of(planned.view(), queue));
     if (!deployed.name().equals(planned.name())) {
       return deployed.isOurs() && SourceQueue.allOf(deployed).anyMatch(wanted::competesWith);
     }

@@ -1,16 +1,14 @@
 package com.babelqueue.connect.cli.connector;
 
-import static com.babelqueue.connect.broker.model.BrokerFact.FRAME_KEY;
-
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.kafka.TopicState;
-import com.babelqueue.connect.broker.model.BrokerFacts;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Converters;
 import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.GroupRules;
+import com.babelqueue.connect.broker.rules.dialect.DialectRules;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.console.Times;
 import com.babelqueue.connect.cli.kafka.KafkaSession;
@@ -47,9 +45,6 @@ final class BacklogRules {
   private static final long LARGE_BACKLOG = 1_000;
 
   private static final int MAX_NAMED = 3;
-
-  /** The setting that lets elements of a Redis list carry headers. */
-  private static final String REDIS_FRAME = BrokerFacts.REDIS.get(FRAME_KEY);
 
   private final KafkaSession kafka;
   private final ConnectorState sink;
@@ -202,7 +197,7 @@ final class BacklogRules {
     ConnectorSettings settings = sink.view();
     boolean chosen = settings.has(Keys.NULL_VALUES);
     boolean sendsKeys =
-        settings.broker().equals(BrokerFacts.PULSAR)
+        settings.broker().sendsKeys()
             || settings.asMap().values().stream().anyMatch(value -> value.contains("${key"));
     // If the user chose not to send tombstones, the sink is not meant to mirror the topic, so it
     // need not send keys.
@@ -224,11 +219,7 @@ final class BacklogRules {
     if (!sendsKeys) {
       mirroring.add("headers.set=mq_key=${key}");
     }
-    if (settings.broker().equals(BrokerFacts.REDIS)
-        && !settings.broker().readsStreams(settings)
-        && !settings.is(REDIS_FRAME, "true")) {
-      mirroring.add(REDIS_FRAME + "=true");
-    }
+    mirroring.addAll(DialectRules.ask(rules -> rules.linesForHeaders(settings)));
     String lines = String.join(" and ", mirroring);
     return List.of(
         chosen

@@ -100,7 +100,7 @@ public final class ClusterTopicRules {
   private void addToBeCreated(ConnectorSettings source) {
     List<String> queues = new ArrayList<>(source.queues());
     source
-        .list("pulsar.topics.pattern")
+        .list(source.broker().patternKey())
         .forEach(regex -> queues.add(regex.replaceFirst(".*/", "").replace(".*", "*")));
     queues.replaceAll(queue -> queue.replace("*", ANY));
     new SourceTopics(source)

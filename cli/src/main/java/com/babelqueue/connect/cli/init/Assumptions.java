@@ -1,8 +1,9 @@
 package com.babelqueue.connect.cli.init;
 
-import com.babelqueue.connect.broker.model.BrokerFacts;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.model.dialect.BrokerDialect;
+import com.babelqueue.connect.broker.rules.dialect.DialectRules;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,7 +20,7 @@ final class Assumptions {
 
   private static List<String> ofSource(ConnectorSettings source, boolean topicChosen) {
     List<String> lines = new ArrayList<>();
-    BrokerFacts broker = source.broker();
+    BrokerDialect broker = source.broker();
     String queues = String.join(", ", source.queues());
     // Streams need no warning about removed messages: by default each source has its own position.
     if (!broker.readsStreams(source)) {
@@ -50,13 +51,7 @@ final class Assumptions {
           "A new sink starts at the beginning of its topic. To send only new records, add --set %s=latest."
               .formatted(Keys.OFFSET_RESET));
     }
-    if (sink.broker().equals(BrokerFacts.PULSAR) && !sink.has("pulsar.batching")) {
-      lines.add(
-          "Batches mix keys, so Key_Shared consumers would each get some of one key's messages. For such consumers, add --set pulsar.batching="
-              + (sink.broker().skipsByOffset(sink)
-                  ? "none."
-                  : "key, which keeps only each key's order."));
-    }
+    lines.addAll(DialectRules.ask(rules -> rules.assumptions(sink)));
     return lines;
   }
 }

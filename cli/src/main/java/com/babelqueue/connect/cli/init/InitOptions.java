@@ -1,6 +1,7 @@
 package com.babelqueue.connect.cli.init;
 
-import com.babelqueue.connect.broker.model.BrokerFacts;
+import com.babelqueue.connect.broker.model.dialect.BrokerDialect;
+import com.babelqueue.connect.broker.model.dialect.Dialects;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.TextFile;
 import com.babelqueue.connect.cli.migration.Difference;
@@ -36,18 +37,16 @@ final class InitOptions {
    * Completes and parses the BROKER argument for picocli. The values are setting prefixes, such as
    * sqs.
    */
-  static final class Brokers implements Iterable<String>, ITypeConverter<BrokerFacts> {
+  static final class Brokers implements Iterable<String>, ITypeConverter<String> {
     @Override
     public Iterator<String> iterator() {
-      return BrokerFacts.ALL.stream().map(BrokerFacts::prefix).iterator();
+      return Dialects.each(BrokerDialect::prefix).iterator();
     }
 
     @Override
-    public BrokerFacts convert(String word) {
-      for (BrokerFacts broker : BrokerFacts.ALL) {
-        if (broker.prefix().equalsIgnoreCase(word)) {
-          return broker;
-        }
+    public String convert(String word) {
+      if (Dialects.withPrefix(word).isPresent()) {
+        return word;
       }
       throw new TypeConversionException(
           "expected one of [%s] (case-insensitive) but was '%s'"
@@ -77,7 +76,7 @@ final class InitOptions {
       completionCandidates = Brokers.class,
       converter = Brokers.class,
       description = "${COMPLETION-CANDIDATES}.")
-  BrokerFacts broker = BrokerFacts.SQS;
+  String broker = Dialects.ALL.get(0).prefix();
 
   @Option(
       names = "--from",
@@ -178,10 +177,10 @@ final class InitOptions {
    */
   void refuseSettingsOfOtherBrokers(String own) {
     settings.forEach((key, value) -> {
-      String ours = key.replaceFirst("^azure\\.", "").replaceFirst("^aws\\.", "sqs.");
+      String ours = withoutVendor(key);
       if (!value.isEmpty()
           && !ours.startsWith(own + ".")
-          && BrokerFacts.ALL.stream().anyMatch(other -> ours.startsWith(other + "."))) {
+          && Dialects.ALL.stream().anyMatch(other -> ours.startsWith(other.prefix() + "."))) {
         throw usage(
             "--set %s is for another broker, and has no effect on %s. Remove it; --queue names the queue on every broker"
                 .formatted(key, own));
@@ -212,5 +211,13 @@ final class InitOptions {
                   : "Name the converters with --set instead."));
     }
     return worker;
+  }
+
+  private static String withoutVendor(String key) {
+    String ours = key;
+    for (BrokerDialect known : Dialects.ALL) {
+      ours = known.withoutVendor(ours);
+    }
+    return ours;
   }
 }

@@ -1,12 +1,13 @@
 package com.babelqueue.connect.cli.init;
 
-import com.babelqueue.connect.broker.model.BrokerFact;
-import com.babelqueue.connect.broker.model.BrokerFacts;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.model.dialect.BrokerDialect;
+import com.babelqueue.connect.broker.model.dialect.Dialects;
 import com.babelqueue.connect.broker.rules.DemandRules;
 import com.babelqueue.connect.broker.rules.SourceSettingRules;
 import com.babelqueue.connect.broker.rules.StarterSettings;
+import com.babelqueue.connect.broker.rules.dialect.DialectRules;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Secrets;
@@ -23,8 +24,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Writes a new connector's file from a bundled example, and says what it has assumed. */
 final class NewConnector {
@@ -34,20 +35,18 @@ final class NewConnector {
   /** The example sinks' queue. */
   private static final String EXAMPLE_DESTINATION = "shipping";
 
-  private static final Pattern REGION = Pattern.compile("[.:/]([a-z]{2,4}(?:-[a-z]+)+-\\d)[.:]");
-
   private final Context context;
   private final Terminal terminal;
   private final InitOptions options;
   private final Direction direction;
-  private final BrokerFacts broker;
+  private final BrokerDialect broker;
 
   NewConnector(Context context, InitOptions options) {
     this.context = context;
     this.terminal = context.terminal();
     this.options = options;
     this.direction = options.direction;
-    this.broker = options.broker;
+    this.broker = Dialects.withPrefix(options.broker).orElseThrow();
   }
 
   void write() throws IOException, InterruptedException {
@@ -64,8 +63,12 @@ final class NewConnector {
       throw options.usage(
           "The queue name must not be empty, and the topic name may contain only letters, digits, '.', '_' and '-'");
     }
-    if (options.region != null && !broker.equals(BrokerFacts.SQS)) {
-      throw options.usage("--region is for sqs only; use --address");
+    if (options.region != null && !hasRegions(broker)) {
+      throw options.usage(
+          Dialects.ALL.stream()
+              .filter(NewConnector::hasRegions)
+              .map(BrokerDialect::prefix)
+              .collect(Collectors.joining(" and ", "--region is for ", " only; use --address")));
     }
     if (options.exactlyOnce && direction == Direction.sink) {
       throw options.usage(
@@ -90,7 +93,7 @@ final class NewConnector {
                     .replaceAll("[^a-z0-9]+", "-")
                     .replaceAll("^-|-$", "")
                 + (direction == Direction.source ? "-from-" : "-to-")
-                + broker;
+                + broker.prefix();
     StarterSettings starter =
         new StarterSettings(
             new ConnectorSettings(config),
@@ -150,7 +153,7 @@ final class NewConnector {
     for (String key : broker.addressKeys()) {
       String value = example.get(key);
       boolean chosen =
-          broker.equals(BrokerFacts.SQS)
+          hasRegions(broker)
               ? options.region != null || String.valueOf(options.queue).contains(":")
               : options.address != null;
       // A config provider's placeholder gets a separate note.
@@ -159,7 +162,7 @@ final class NewConnector {
           && !chosen
           && !options.settings.containsKey(key)
           && !Secrets.isPlaceholder(value)) {
-        taken.add((broker.equals(BrokerFacts.SQS) ? "--region " : "--address ") + value);
+        taken.add((hasRegions(broker) ? "--region " : "--address ") + value);
       }
     }
     if (!taken.isEmpty()) {
@@ -174,7 +177,8 @@ final class NewConnector {
   private void warnOfLoop(Map<String, String> config, String queueName, String topicName) {
     boolean writesIt =
         config.keySet().stream()
-            .anyMatch(key -> key.startsWith(broker + ".") && queueName.equals(config.get(key)));
+            .anyMatch(
+                key -> key.startsWith(broker.prefix() + ".") && queueName.equals(config.get(key)));
     if (direction == Direction.sink
         && (options.queue == null || options.topic == null)
         && writesIt) {
@@ -194,13 +198,11 @@ final class NewConnector {
    */
   private Map<String, String> config(String queueName, String topicName) throws IOException {
     Map<String, String> config = example();
-    List<String> starterKeys =
-        List.of(
-            broker.subscriptionKey(),
-            broker.get(BrokerFact.PUSH_KEY),
-            broker.get(BrokerFact.FRAME_KEY));
+    List<String> starterKeys = new ArrayList<>(DialectRules.ask(DialectRules::starterKeys));
+    starterKeys.add(broker.subscriptionKey());
     config.replaceAll((key, value) ->
-        key.equals(Keys.CLASS) || (key.startsWith(broker + ".") && !starterKeys.contains(key))
+        key.equals(Keys.CLASS)
+                || (key.startsWith(broker.prefix() + ".") && !starterKeys.contains(key))
             ? value
             : "");
     if (options.chosenFormat() == ConfigFormat.strimzi) {
@@ -209,26 +211,20 @@ final class NewConnector {
     }
     // In each example, the broker's first setting is its address, and only one queue name occurs.
     List<String> own =
-        config.keySet().stream().filter(key -> key.startsWith(broker + ".")).toList();
+        config.keySet().stream().filter(key -> key.startsWith(broker.prefix() + ".")).toList();
     // A sink's setting is one name, in which a comma needs no escape.
     String queues = direction == Direction.sink ? NameList.unescape(queueName) : queueName;
     own.forEach(key -> config.replace(key, exampleQueue(), queues));
     if (options.address != null) {
-      String key = addressKey(options.address, own.get(0));
-      if (!broker.equals(BrokerFacts.SQS) && !key.equals(own.get(0))) {
+      String key = broker.addressKeyFor(options.address, own.get(0));
+      if (!hasRegions(broker) && !key.equals(own.get(0))) {
         config.remove(own.get(0));
       }
       config.put(key, options.address);
     }
-    if (options.region != null) {
-      config.put("sqs.region", options.region);
-    } else if (broker.equals(BrokerFacts.SQS)
-        && (queueName + " " + options.address)
-            .matches("arn:.*|.*://[^/]*(amazonaws\\.|api\\.aws).*")) {
-      Matcher named =
-          REGION.matcher((queueName.contains(":") ? queueName : "") + " " + options.address);
-      config.put("sqs.region", named.find() ? named.group(1) : "");
-    }
+    Optional.ofNullable(options.region)
+        .or(() -> broker.regionOf(queueName, Objects.toString(options.address, "")))
+        .ifPresent(region -> config.put(broker.regionKey(), region));
     config.put(direction == Direction.source ? Keys.KAFKA_TOPIC : Keys.TOPICS, topicName);
     if (options.exactlyOnce) {
       config.put(Keys.EXACTLY_ONCE, "required");
@@ -254,7 +250,7 @@ final class NewConnector {
   }
 
   private Map<String, String> example() throws IOException {
-    String resource = "/config-examples/" + broker + "-" + direction + ".json";
+    String resource = "/config-examples/" + broker.prefix() + "-" + direction + ".json";
     try (InputStream in =
         Objects.requireNonNull(NewConnector.class.getResourceAsStream(resource), resource)) {
       return ConnectorState.settings(JsonMappers.plain().readTree(in).path("config"));
@@ -266,14 +262,8 @@ final class NewConnector {
     return broker.qualifiesNames() ? first(queues).replaceFirst(".*/|^arn:.*:", "") : first(queues);
   }
 
-  /** Returns the setting that accepts this form of address, such as a URI or host:port. */
-  private String addressKey(String given, String usual) {
-    return switch (broker.prefix()) {
-      case "sqs" -> "sqs.endpoint";
-      case "rabbitmq" -> given.matches("[\\w.-]+:\\d+(,.*)?") ? "rabbitmq.addresses" : usual;
-      case "redis" -> given.contains("://") ? "redis.uri" : usual;
-      case "servicebus" -> given.matches("[\\w-]+(\\.[\\w-]+)+") ? "servicebus.namespace" : usual;
-      default -> usual;
-    };
+  /** Whether a region locates the broker. An address then only overrides the region's own. */
+  private static boolean hasRegions(BrokerDialect broker) {
+    return !broker.regionKey().isEmpty();
   }
 }

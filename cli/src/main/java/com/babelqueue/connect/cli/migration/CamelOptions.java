@@ -49,7 +49,7 @@ final class CamelOptions {
     if (!old.peek(side + "url").isEmpty()) {
       expandUrl(conversion, side, path);
     }
-    String own = "[\\w-]*" + conversion.facts().prefix() + "[\\w-]*\\.";
+    String own = "[\\w-]*" + conversion.dialect().prefix() + "[\\w-]*\\.";
     // Each prefix overrides those before it.
     for (String prefix :
         List.of(

@@ -1,8 +1,11 @@
 package com.babelqueue.connect.cli.migration;
 
-import com.babelqueue.connect.broker.model.BrokerFacts;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.model.dialect.BrokerDialect;
+import com.babelqueue.connect.broker.model.dialect.RabbitMqDialect;
+import com.babelqueue.connect.broker.model.dialect.ServiceBusDialect;
+import com.babelqueue.connect.broker.model.dialect.SqsDialect;
 import com.babelqueue.connect.broker.validation.ForeignSettings;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -25,11 +28,11 @@ final class Conversion {
     RABBITMQ,
     SERVICE_BUS;
 
-    BrokerFacts facts() {
+    BrokerDialect dialect() {
       return switch (this) {
-        case SQS -> BrokerFacts.SQS;
-        case RABBITMQ -> BrokerFacts.RABBITMQ;
-        case SERVICE_BUS -> BrokerFacts.SERVICE_BUS;
+        case SQS -> new SqsDialect();
+        case RABBITMQ -> new RabbitMqDialect();
+        case SERVICE_BUS -> new ServiceBusDialect();
       };
     }
   }
@@ -55,13 +58,13 @@ final class Conversion {
 
   Broker broker() {
     return Stream.of(Broker.values())
-        .filter(broker -> type.matches("(?i).*" + broker.facts().prefix() + ".*"))
+        .filter(broker -> type.matches("(?i).*" + broker.dialect().prefix() + ".*"))
         .findFirst()
         .orElseThrow();
   }
 
-  BrokerFacts facts() {
-    return broker().facts();
+  BrokerDialect dialect() {
+    return broker().dialect();
   }
 
   boolean isSqs() {
@@ -70,7 +73,7 @@ final class Conversion {
 
   /** Returns the new connector's setting that names the queues. */
   String queueSetting() {
-    return facts().queueKey(source);
+    return dialect().queueKey(source);
   }
 
   String queues() {
@@ -87,11 +90,11 @@ final class Conversion {
    */
   boolean readsGroups() {
     Map<String, String> settings = new HashMap<>(ours);
-    String key = facts().readsGroupsKey();
+    String key = dialect().readsGroupsKey();
     if (!old.flagValue(key).isEmpty()) {
       settings.put(key, old.flagValue(key));
     }
-    return source && facts().readsGroups(new ConnectorSettings(settings));
+    return source && dialect().readsGroups(new ConnectorSettings(settings));
   }
 
   /** Returns a setting of the new connector; empty if it is not set. */

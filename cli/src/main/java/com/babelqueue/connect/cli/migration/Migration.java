@@ -152,9 +152,9 @@ public record Migration(
         "com.babelqueue.connect."
             + direction.toLowerCase(Locale.ROOT)
             + "."
-            + conversion.facts().prefix()
+            + conversion.dialect().prefix()
             + "."
-            + conversion.facts().name()
+            + conversion.dialect().name()
             + direction
             + "Connector");
     conversion.set("message.format", "raw");
@@ -285,6 +285,6 @@ public record Migration(
     }
     notes.addAll(conversion.notes);
     return new Migration(
-        name, conversion.facts().prefix(), trial, conversion.ours, obstacles, notes);
+        name, conversion.dialect().prefix(), trial, conversion.ours, obstacles, notes);
   }
 }

@@ -2,9 +2,9 @@ package com.babelqueue.connect.cli.offline;
 
 import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.ConnectionKeys;
-import com.babelqueue.connect.broker.model.BrokerFacts;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.model.dialect.Dialects;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.connector.ValidationFindings;
@@ -99,8 +99,8 @@ public final class OfflineConnector {
    */
   private void warnIfMisspelled(String name) {
     Set<String> ours =
-        BrokerFacts.ALL.stream()
-            .flatMap(row -> Stream.of(row.name() + "Source", row.name() + "Sink"))
+        Dialects.ALL.stream()
+            .flatMap(broker -> Stream.of(broker.name() + "Source", broker.name() + "Sink"))
             .map(alias -> name.contains("Conn") ? alias + "Connector" : alias)
             .collect(Collectors.toSet());
     String nearest = Suggestion.of(name, ours);

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.cli.offline;
 
 import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.dialect.Dialects;
 import com.babelqueue.connect.broker.rules.Finding;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Replaces config providers' placeholders with made-up values, so that no secret is needed. The
@@ -24,17 +26,13 @@ final class StandIns {
 
   /** The made-up values, in the order tried. Nothing connects to them. */
   private static final List<String> VALUES =
-      List.of(
-          WORD,
-          "1",
-          "false",
-          "placeholder.invalid:1",
-          "amqps://placeholder.invalid",
-          "rediss://placeholder.invalid",
-          "pulsar+ssl://placeholder.invalid:1",
-          "https://placeholder.invalid",
-          "us-east-1",
-          "Endpoint=sb://placeholder.invalid/;SharedAccessKeyName=a;SharedAccessKey=b");
+      Stream.of(
+              Stream.of(WORD, "1", "false", "placeholder.invalid:1"),
+              Dialects.ALL.stream().flatMap(broker -> broker.standInAddress().stream()),
+              Stream.of("https://placeholder.invalid"))
+          .flatMap(values -> values)
+          .distinct()
+          .toList();
 
   private static final int ONLY_WORD = VALUES.size();
   private static final int LEFT_OUT = ONLY_WORD + 1;
@@ -104,11 +102,17 @@ final class StandIns {
     String rest = PLACEHOLDER.matcher(posted.getOrDefault(key, "")).replaceAll("");
     // In an address or qualified name, a placeholder may expand to several segments, so the
     // surrounding text may be valid.
-    boolean hasParts = rest.matches("(?s).*[:/].*") && !key.matches("(?!pulsar).*topic.*");
+    boolean hasParts = rest.matches("(?s).*[:/].*") && !namesKafkaTopic(key);
     return finding.equals(firstRefusals.get(key))
         && tried.getOrDefault(key, 0) == ONLY_WORD
         && !rest.isBlank()
         && !hasParts;
+  }
+
+  private static boolean namesKafkaTopic(String key) {
+    return key.contains("topic")
+        && Dialects.ALL.stream()
+            .noneMatch(broker -> broker.qualifiesNames() && key.startsWith(broker.prefix()));
   }
 
   /** Whether a finding may be due to a made-up value. */

@@ -26,6 +26,8 @@ record Module(String path, Path directory) {
           "survey",
           "tls",
           "model",
+          "model.dialect",
+          "rules.dialect",
           "rules",
           "validation",
           "metrics",

@@ -3,17 +3,21 @@ package com.babelqueue.connect.receivers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.message.MetadataHeaders;
+import com.babelqueue.connect.broker.model.dialect.BrokerDialect;
+import com.babelqueue.connect.broker.model.dialect.Dialects;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Compares {@link MetadataHeaders} with the metadata that a source gives its deliveries. */
+/**
+ * Compares {@link BrokerDialect#metadataHeaders} with the metadata that a source gives its
+ * deliveries.
+ */
 public final class ListedMetadata {
   private ListedMetadata() {}
 
   /**
-   * Asserts that {@link MetadataHeaders} lists exactly the source's metadata.
+   * Asserts that {@link BrokerDialect#metadataHeaders} lists exactly the source's metadata.
    *
    * @param metadata of messages that together set every field of the broker
    * @param unlisted the names that are left out on purpose, such as the delivery count, which sinks
@@ -23,14 +27,10 @@ public final class ListedMetadata {
     Set<String> written = new TreeSet<>();
     metadata.forEach(header -> written.add(header.name()));
     Set<String> expected = new TreeSet<>(List.of(unlisted));
-    for (String name : MetadataHeaders.NAMES) {
-      if (MetadataHeaders.isOf(broker, name)) {
-        expected.add(name);
-      }
-    }
+    Dialects.withPrefix(broker).ifPresent(dialect -> expected.addAll(dialect.metadataHeaders()));
     assertThat(written)
         .as(
-            "the metadata of the %s source. Sinks pass on a header that MetadataHeaders lacks, and"
+            "the metadata of the %s source. Sinks pass on a header that its dialect lacks, and"
                 + " drop one that it lists",
             broker)
         .containsExactlyInAnyOrderElementsOf(expected);

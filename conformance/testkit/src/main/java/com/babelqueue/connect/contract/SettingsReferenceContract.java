@@ -121,7 +121,7 @@ public abstract class SettingsReferenceContract {
 
   @Test
   final void theTableOfBrokersAgreesWithTheConnector() throws Exception {
-    new BrokerRow(connector, definition).verify(direction);
+    new DialectKeys(connector, definition).verify(direction);
   }
 
   @Test

@@ -10,7 +10,6 @@ import com.babelqueue.connect.broker.message.MetadataHeaders;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.source.assignment.QueuePatterns;
 import com.babelqueue.connect.source.mapping.RecordMapper;
-import com.babelqueue.connect.source.settings.KeySelector;
 import java.time.Clock;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -148,7 +147,7 @@ public class SourcePreview {
     if (sample.get("key_bytes") instanceof byte[] bytes) {
       reading.groupBytes(bytes);
     }
-    for (String name : KeySelector.ID_METADATA) {
+    for (String name : MetadataHeaders.IDS) {
       if (metadata.containsKey(name)) {
         reading.messageId(String.valueOf(metadata.get(name).value()));
       }

@@ -1,6 +1,8 @@
 package com.babelqueue.connect.broker.model;
 
 import com.babelqueue.connect.broker.message.MessageFormat;
+import com.babelqueue.connect.broker.model.dialect.BrokerDialect;
+import com.babelqueue.connect.broker.model.dialect.Dialects;
 import com.babelqueue.connect.config.NameList;
 import com.babelqueue.connect.config.TopicTemplate;
 import java.util.Collections;
@@ -110,8 +112,8 @@ public final class ConnectorSettings {
     return transforms;
   }
 
-  public BrokerFacts broker() {
-    return BrokerFacts.of(this);
+  public BrokerDialect broker() {
+    return Dialects.of(this);
   }
 
   /** Whether the connector class, by its full or short name, belongs to this project. */
@@ -152,6 +154,11 @@ public final class ConnectorSettings {
         .anyMatch(key -> is(key, "reject"));
   }
 
+  /** Whether a source's wildcards also select dead-letter queues. */
+  public boolean includesDeadLetterQueues() {
+    return is("queues.include.dead.letters", "true");
+  }
+
   /** Whether Connect drops a record on which a transform, a converter or Kafka fails. */
   public boolean toleratesErrors() {
     return is(Keys.TOLERANCE, "all");
@@ -166,7 +173,7 @@ public final class ConnectorSettings {
    * variable spells them.
    */
   public List<String> queues() {
-    BrokerFacts broker = broker();
+    BrokerDialect broker = broker();
     return list(broker.queuesKey()).stream()
         .map(queue -> broker.qualifiesNames() ? queue.replaceFirst("^[^$]*[/:]", "") : queue)
         .toList();

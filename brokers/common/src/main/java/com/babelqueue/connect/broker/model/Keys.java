@@ -2,10 +2,11 @@ package com.babelqueue.connect.broker.model;
 
 import com.babelqueue.connect.broker.kafka.CommittedReads;
 import com.babelqueue.connect.broker.kafka.StartOffsets;
+import com.babelqueue.connect.broker.model.dialect.BrokerDialect;
 
 /**
  * The keys and defaults that rules and the command line share with the connectors' definitions.
- * Broker-specific keys are in {@link BrokerFacts}.
+ * Broker-specific keys are in {@link BrokerDialect}.
  */
 public final class Keys {
   // Connect's keys.

@@ -1,7 +1,5 @@
 package com.babelqueue.connect.broker.model;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -11,11 +9,9 @@ import java.util.regex.Pattern;
  * origin. The broker does not know such a queue as a dead-letter queue. Stateless.
  */
 public final class ParkedQueues {
-  /** The ending of Pulsar's retry topics. */
-  public static final String RETRY_SUFFIX = "-RETRY";
 
   /** A regex for the endings that only dead-letter queues have. */
-  private static final String DEAD_LETTER_SUFFIX = "(?i:[-_.:]?(?:dlq|dead[-_.]?letters?))";
+  public static final String DEAD_LETTER_SUFFIX = "(?i:[-_.:]?(?:dlq|dead[-_.]?letters?))";
 
   /** Matches those endings and MassTransit's, which an ordinary queue may have too. */
   private static final Pattern NAME =
@@ -34,23 +30,6 @@ public final class ParkedQueues {
   /** Whether a wildcard spells out that it is meant for dead-letter queues. */
   public static boolean areWantedBy(String pattern) {
     return DEAD_LETTER_WORD.matcher(pattern).find();
-  }
-
-  /**
-   * Returns regexes for the endings of the topics that a Pulsar pattern skips. A pattern that
-   * spells such an ending asks for those topics.
-   *
-   * @param pattern the pattern without its tenant and namespace
-   */
-  public static List<String> skippedByPulsar(String pattern, boolean includesDeadLetters) {
-    List<String> endings = new ArrayList<>();
-    if (!includesDeadLetters && !areWantedBy(pattern)) {
-      endings.add(DEAD_LETTER_SUFFIX);
-    }
-    if (!pattern.contains("RETRY")) {
-      endings.add(RETRY_SUFFIX);
-    }
-    return endings;
   }
 
   /**

@@ -1,12 +1,12 @@
 package com.babelqueue.connect.broker.rules;
 
 import com.babelqueue.connect.broker.message.MessageFormat;
-import com.babelqueue.connect.broker.model.BrokerFact;
-import com.babelqueue.connect.broker.model.BrokerFacts;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Converters;
 import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.model.SourceTopics;
+import com.babelqueue.connect.broker.model.dialect.BrokerDialect;
+import com.babelqueue.connect.broker.rules.dialect.DialectRules;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,15 +17,8 @@ final class BrokerDemands {
   private BrokerDemands() {}
 
   static List<Demand> of(ConnectorSettings settings) {
-    List<Demand> missing = new ArrayList<>();
-    BrokerFacts broker = settings.broker();
-    if (mayUseOtherClientsList(settings)) {
-      missing.add(pushEnd(broker));
-      if (!settings.isSource()) {
-        missing.add(frames(broker));
-      }
-      missing.removeIf(demand -> settings.has(demand.setting()));
-    }
+    List<Demand> missing = new ArrayList<>(DialectRules.ask(rules -> rules.demands(settings)));
+    BrokerDialect broker = settings.broker();
     if (!settings.isSource()) {
       return missing;
     }
@@ -40,38 +33,10 @@ final class BrokerDemands {
     if (recognizesByIdOrContent(settings) && !settings.has(Keys.BOUNDARY)) {
       missing.add(boundary());
     }
-    if (!broker.get(BrokerFact.DEFAULT_SUBSCRIPTION).isEmpty()
-        && !settings.has(broker.subscriptionKey())) {
+    if (!broker.defaultSubscription().isEmpty() && !settings.has(broker.subscriptionKey())) {
       missing.add(subscription(broker));
     }
     return missing;
-  }
-
-  /**
-   * Whether the connector uses a Redis list whose conventions it cannot know. Laravel and the
-   * BabelQueue SDKs each have fixed ones.
-   */
-  static boolean mayUseOtherClientsList(ConnectorSettings settings) {
-    return settings.broker().usesLists(settings)
-        && settings.is("redis.laravel", "", "false")
-        && settings.takesOrdinaryMessages();
-  }
-
-  private static Demand pushEnd(BrokerFacts redis) {
-    return Demand.inValidation(
-        redis.get(BrokerFact.PUSH_KEY),
-        "with the wrong end of the list, a backlog is consumed newest first. right is for RPUSH and"
-            + " LPOP. left is for LPUSH and RPOP, as in Celery and Sidekiq. A connector that has run"
-            + " without the setting used right");
-  }
-
-  private static Demand frames(BrokerFacts redis) {
-    return Demand.inValidation(
-        redis.get(BrokerFact.FRAME_KEY),
-        "a list element keeps its headers only in a JSON frame, which consumers must unwrap. true"
-            + " frames every message that has headers. false frames none, and drops the headers."
-            + " envelopes frames only BabelQueue envelopes, and drops the headers of other messages."
-            + " A sink that has run without the setting used envelopes");
   }
 
   static boolean lacksKey(ConnectorSettings source) {
@@ -108,7 +73,7 @@ final class BrokerDemands {
   private static boolean recognizesByIdOrContent(ConnectorSettings source) {
     return source.isExactlyOnceSource()
         && !source.broker().numbersMessages(source)
-        && !source.isUnknown(source.broker().get(BrokerFact.STREAM_KEY));
+        && !source.isUnknown(source.broker().streamKey());
   }
 
   private static boolean mayMeetIdenticalMessages(ConnectorSettings source) {
@@ -136,11 +101,11 @@ final class BrokerDemands {
   }
 
   /** A source that already reads the shared subscription loses nothing by going on. */
-  private static Demand subscription(BrokerFacts broker) {
+  private static Demand subscription(BrokerDialect broker) {
     return Demand.inValidation(
         broker.subscriptionKey(),
         "sources with one subscription each get only some of a topic's messages. Give a new source"
             + " a name of its own, such as the connector's. If this source has run without the setting, %s continues its subscription"
-                .formatted(broker.get(BrokerFact.DEFAULT_SUBSCRIPTION)));
+                .formatted(broker.defaultSubscription()));
   }
 }

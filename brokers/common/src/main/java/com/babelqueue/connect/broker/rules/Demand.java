@@ -7,7 +7,7 @@ package com.babelqueue.connect.broker.rules;
  * @param stopsStart whether connectors and tasks also refuse to start without the setting
  * @param offer the value that suits a new connector; empty if only the user can tell
  */
-record Demand(String setting, String choices, boolean stopsStart, String offer) {
+public record Demand(String setting, String choices, boolean stopsStart, String offer) {
   /** Returns a demand that follows from known facts, and that a start makes too. */
   static Demand atStart(String setting, String choices) {
     return new Demand(setting, choices, true, "");
@@ -17,7 +17,7 @@ record Demand(String setting, String choices, boolean stopsStart, String offer) 
    * Returns a demand that only validation makes, so a connector that is running goes on. Use it for
    * what is guessed, and for what an earlier release did not demand.
    */
-  static Demand inValidation(String setting, String choices) {
+  public static Demand inValidation(String setting, String choices) {
     return new Demand(setting, choices, false, "");
   }
 

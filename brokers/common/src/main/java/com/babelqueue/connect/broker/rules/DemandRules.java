@@ -1,6 +1,7 @@
 package com.babelqueue.connect.broker.rules;
 
 import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.rules.dialect.DialectRules;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -15,7 +16,6 @@ import org.apache.kafka.common.config.ConfigException;
  * reorders or leaks messages. One finding lists all that are missing. Stateless.
  */
 public final class DemandRules {
-  private static final String READ_COMPACTED = "pulsar.consumer.readCompacted";
 
   private DemandRules() {}
 
@@ -76,13 +76,7 @@ public final class DemandRules {
     if (settings.isSource()) {
       found.addAll(TransformDemands.wrongChoices(settings));
     }
-    if (settings.is(READ_COMPACTED, "true")) {
-      found.add(
-          Finding.refusal(
-              READ_COMPACTED,
-              "Messages that compaction removed are never acknowledged, so the backlog does not fall, and after a restart a key can end on an old value",
-              "Remove " + READ_COMPACTED + "."));
-    }
+    found.addAll(DialectRules.ask(rules -> rules.wrongChoices(settings)));
     return found;
   }
 

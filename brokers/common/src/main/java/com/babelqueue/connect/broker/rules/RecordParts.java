@@ -10,6 +10,7 @@ import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.model.Trait;
 import com.babelqueue.connect.broker.model.TransformChain.Step;
+import com.babelqueue.connect.broker.rules.dialect.DialectRules;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -116,15 +117,11 @@ record RecordParts(ConnectorSettings settings, List<Step> before) {
           "headers.exclude removes",
           "do not exclude the header, and remove it with DropHeaders after the Filter");
     }
-    if (MetadataHeaders.isOf(settings.broker().prefix(), origin)) {
-      if (origin.startsWith("sns.") && settings.is("sqs.unwrap.sns", "false")) {
-        return absent(
-            "sqs.unwrap.sns",
-            name,
-            "only an unwrapped notification has",
-            MetadataHeaders.ROUTE.contains(origin)
-                ? "set sqs.unwrap.sns=true"
-                : "set sqs.unwrap.sns=true and headers.metadata=true");
+    if (settings.broker().metadataHeaders().contains(origin)) {
+      List<Finding> reasons = DialectRules.ask(rules -> rules.whyNoMetadata(settings, origin));
+      if (!reasons.isEmpty()) {
+        Finding reason = reasons.get(0);
+        return absent(reason.setting(), name, reason.cause(), reason.remedy());
       }
       if (settings.is(Keys.HEADERS_METADATA, "true")) {
         return Optional.empty();

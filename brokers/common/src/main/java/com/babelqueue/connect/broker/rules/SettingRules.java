@@ -1,11 +1,10 @@
 package com.babelqueue.connect.broker.rules;
 
-import static com.babelqueue.connect.broker.model.BrokerFact.OFFSET_GUARANTEE;
-
 import com.babelqueue.connect.broker.HeaderFilter;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.rules.dialect.DialectRules;
 import com.babelqueue.connect.config.TopicTemplate;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +36,7 @@ public final class SettingRules {
     List<Finding> found = new ArrayList<>(FilterRules.of(settings));
     found.addAll(MaskRules.of(settings));
     found.addAll(DemandRules.of(settings));
-    found.addAll(JobIdLists.ofNames(settings));
+    found.addAll(DialectRules.ask(rules -> rules.ofConnector(settings)));
     if (settings.isSource()) {
       RequestsInFlight.warning(settings, oldWorker).ifPresent(found::add);
       unusedTasks(settings).ifPresent(found::add);
@@ -53,7 +52,7 @@ public final class SettingRules {
       }
     }
     if (settings.is(Keys.DELIVERY, "effectively-once")
-        && settings.broker().get(OFFSET_GUARANTEE).equals("exactly-once")) {
+        && settings.broker().offsetGuarantee().equals("exactly-once")) {
       found.add(
           Finding.warning(
               Keys.DELIVERY,
@@ -82,13 +81,14 @@ public final class SettingRules {
     // These properties take effect only in a native field. The other properties only inform
     // consumers, which a header can do too.
     if (property.key().matches("ttl.ms|priority|persistent|group|partition.key|body.kind")) {
-      return " on " + sink.broker() + ", which has no such field and ignores the header " + header;
+      return " on "
+          + sink.broker().prefix()
+          + ", which has no such field and ignores the header "
+          + header;
     }
-    boolean list = sink.broker().usesLists(sink);
-    if (list && (sink.is("redis.laravel", "true") || sink.is("redis.frame.enabled", "false"))) {
-      return ": the list's elements are bare bodies, without headers or properties";
-    } else if (list && sink.is("redis.frame.enabled", "", "envelopes")) {
-      return " in a list without redis.frame.enabled=true, except on envelopes with other headers";
+    List<String> reasons = DialectRules.ask(rules -> rules.whyNoProperties(sink));
+    if (!reasons.isEmpty()) {
+      return reasons.get(0);
     }
     List<String> included = ConnectorSettings.entries(sink.text(Keys.HEADERS_INCLUDE, "*"));
     boolean sent = new HeaderFilter(included, sink.list(Keys.HEADERS_EXCLUDE)).carries(header);

@@ -4,11 +4,10 @@ import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.model.SourceTopics;
 import com.babelqueue.connect.broker.model.TransformChain.Step;
+import com.babelqueue.connect.broker.rules.dialect.DialectRules;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Finds source settings that are valid, but would mishandle some messages at run time. The command
@@ -16,21 +15,6 @@ import java.util.stream.Stream;
  * a broker lookup. Stateless.
  */
 public final class SourceSettingRules {
-  /**
-   * Maps JMS field names to Artemis Core names. Artemis translates JMS names in a queue's selector,
-   * but not in a subscription's.
-   */
-  private static final Map<String, String> CORE_NAMES =
-      Map.of(
-          "JMSPriority", "AMQPriority",
-          "JMSDeliveryMode", "AMQDurable, which is 'DURABLE' or 'NON_DURABLE'",
-          "JMSTimestamp", "AMQTimestamp",
-          "JMSExpiration", "AMQExpiration",
-          "JMSMessageID", "AMQUserID",
-          "JMSXGroupID", "AMQGroupID");
-
-  private static final String HIDDEN_FROM_SELECTORS =
-      "JMS(Redelivered|Destination|DeliveryTime|ReplyTo|XDeliveryCount|XUserID|XGroupSeq)";
 
   private SourceSettingRules() {}
 
@@ -46,34 +30,8 @@ public final class SourceSettingRules {
                   .formatted(compacted.get()),
               "Put those topics into a group with cleanup.policy=delete"));
     }
-    settings.queues().stream()
-        .filter(queue -> queue.matches("(?i).*/\\$deadletterqueue"))
-        .forEach(queue -> ofDeadLetterQueue(settings, queue).ifPresent(found::add));
-    String withoutLiterals = settings.text("artemis.selector").replaceAll("'[^']*'", " ");
-    Stream.of(withoutLiterals.split("[^\\p{javaJavaIdentifierPart}.]+", -1))
-        .distinct()
-        .forEach(name -> ofSelectorName(settings, name).ifPresent(found::add));
+    found.addAll(DialectRules.ask(rules -> rules.ofSource(settings)));
     return found;
-  }
-
-  private static Optional<Finding> ofSelectorName(ConnectorSettings settings, String name) {
-    String core = settings.has("artemis.subscription") ? CORE_NAMES.get(name) : null;
-    if (core == null && !name.matches(HIDDEN_FROM_SELECTORS)) {
-      return Optional.empty();
-    }
-    String cause =
-        "In this selector, Artemis has no value for %s in the messages of some or all producers, so the source gets the wrong messages or none";
-    String remedy =
-        core == null
-            ? "Select by a property that the producers set"
-            : "Write "
-                + core
-                + ". Changing the selector drops the messages that wait in the subscription";
-    // A subscription discards what its selector does not match. JMSXGroupID does match the
-    // messages of AMQP producers, so such a source may work.
-    return Optional.of(
-        Finding.refusal("artemis.selector", cause.formatted(name), remedy)
-            .warningIf(core == null || name.equals("JMSXGroupID")));
   }
 
   /**

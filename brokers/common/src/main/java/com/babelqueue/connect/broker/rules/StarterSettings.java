@@ -1,11 +1,11 @@
 package com.babelqueue.connect.broker.rules;
 
-import com.babelqueue.connect.broker.model.BrokerFact;
-import com.babelqueue.connect.broker.model.BrokerFacts;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Converters;
 import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.model.SourceTopics;
+import com.babelqueue.connect.broker.model.dialect.BrokerDialect;
+import com.babelqueue.connect.broker.rules.dialect.DialectRules;
 import com.babelqueue.connect.config.TopicTemplate;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,8 +45,11 @@ public final class StarterSettings {
                 () -> notes.add("Choose a " + key + " that suits the transforms."));
       }
     }
-    if (BrokerDemands.mayUseOtherClientsList(settings)) {
-      addForList();
+    for (DialectRules.StarterLine line : DialectRules.ask(rules -> rules.starterLines(settings))) {
+      if (lacks(line.key())) {
+        add(line.key(), line.value());
+        notes.add(line.note());
+      }
     }
     if (settings.isSource()) {
       addForSource(name);
@@ -69,26 +72,9 @@ public final class StarterSettings {
     return Collections.unmodifiableList(notes);
   }
 
-  private void addForList() {
-    String push = settings.broker().get(BrokerFact.PUSH_KEY);
-    if (lacks(push)) {
-      add(push, "right");
-      notes.add(
-          "%1$s=right is for a list that is filled with RPUSH and read with LPOP. Celery, Sidekiq and others that use LPUSH need %1$s=left, or the newest message is consumed first."
-              .formatted(push));
-    }
-    String frames = settings.broker().get(BrokerFact.FRAME_KEY);
-    if (!settings.isSource() && lacks(frames)) {
-      add(frames, "envelopes");
-      notes.add(
-          "With %1$s=envelopes, messages other than BabelQueue envelopes lose their headers. %1$s=true keeps them in a JSON frame, which consumers must unwrap."
-              .formatted(frames));
-    }
-  }
-
   /** Announces a demand that validation can make only once it has connected to the broker. */
   private void noteRejecting() {
-    String confirmation = settings.broker().get(BrokerFact.KEEPS_REJECTED_KEY);
+    String confirmation = settings.broker().keepsRejectedKey();
     boolean choosesPolicy =
         chosen.contains(Keys.POISON_POLICY) && !settings.has(Keys.POISON_POLICY);
     if (!confirmation.isEmpty()
@@ -109,9 +95,9 @@ public final class StarterSettings {
     if (settings.isExactlyOnceSource()) {
       add(Keys.BOUNDARY, "connector");
     }
-    BrokerFacts broker = settings.broker();
-    if (broker.equals(BrokerFacts.PULSAR)
-        || (broker.equals(BrokerFacts.REDIS) && broker.readsStreams(settings))) {
+    BrokerDialect broker = settings.broker();
+    if (!broker.subscriptionKey().isEmpty()
+        && (!broker.defaultSubscription().isEmpty() || broker.readsStreams(settings))) {
       // Names the subscription or consumer group, so that the source shares it with no other, and
       // keeps it if it is renamed.
       add(broker.subscriptionKey(), name);
@@ -182,7 +168,7 @@ public final class StarterSettings {
       notes.add(
           key
               + "=${key} gives each record key a message group. Leave it out to keep the groups of the header mq_group.");
-    } else if (settings.broker().equals(BrokerFacts.SERVICE_BUS)) {
+    } else if (settings.broker().hasSessions()) {
       notes.add("A queue or subscription with sessions also needs " + key + "=${key}.");
     }
   }

@@ -2,9 +2,9 @@ package com.babelqueue.connect.broker.validation;
 
 import com.babelqueue.connect.broker.ConfigErrors;
 import com.babelqueue.connect.broker.NativeText;
-import com.babelqueue.connect.broker.model.BrokerFacts;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Converters;
+import com.babelqueue.connect.broker.model.dialect.BrokerDialect;
 import com.babelqueue.connect.broker.rules.DemandRules;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.GroupRules;
@@ -66,8 +66,8 @@ final class MissingLines {
 
   /** Returns the line that the settings lack if the queue has sessions, which its name hides. */
   private static Map<String, String> forSessions(ConnectorSettings settings) {
-    BrokerFacts broker = settings.broker();
-    if (!broker.equals(BrokerFacts.SERVICE_BUS)) {
+    BrokerDialect broker = settings.broker();
+    if (!broker.hasSessions()) {
       return Map.of();
     } else if (settings.isSource()) {
       return broker.readsGroups(settings) ? Map.of() : Map.of(broker.readsGroupsKey(), "true");

@@ -5,6 +5,7 @@ import com.babelqueue.connect.broker.Causes;
 import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.ProtocolCheck;
 import com.babelqueue.connect.broker.WireProtocol;
+import com.babelqueue.connect.broker.model.dialect.PulsarDialect;
 import com.babelqueue.connect.broker.pulsar.internal.SslEngines;
 import com.babelqueue.connect.broker.tls.TlsClient;
 import com.babelqueue.connect.broker.tls.TlsSettings;
@@ -216,7 +217,8 @@ public final class PulsarSettings {
       // With TLS, tryTls checks the protocol after the handshake, because a handshake error is more
       // specific than a protocol error.
       if (!tls.isOn()) {
-        tryProtocol(addresses, url.matches("(?i)http.*") ? WireProtocol.HTTP : WireProtocol.PULSAR);
+        tryProtocol(
+            addresses, url.matches("(?i)http.*") ? WireProtocol.HTTP : PulsarDialect.PROTOCOL);
       }
     }
     return addresses.stream()

@@ -2,10 +2,10 @@ package com.babelqueue.connect.broker.pulsar;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.babelqueue.connect.broker.HeaderFilter;
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.message.ReservedHeader;
+import com.babelqueue.connect.broker.model.dialect.PulsarDialect;
 import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.envelope.JsonMembers;
 import java.io.ByteArrayInputStream;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * Stateless.
  */
 public final class SchemaHeader {
-  public static final ReservedHeader HEADER = new ReservedHeader(HeaderFilter.PULSAR_SCHEMA);
+  public static final ReservedHeader HEADER = new ReservedHeader(PulsarDialect.SCHEMA_HEADER);
 
   /** The header value for a message whose schema was deleted. */
   public static final String DELETED = "{\"type\":\"DELETED\"}";

@@ -2,8 +2,8 @@ package com.babelqueue.connect.broker.redis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.babelqueue.connect.broker.model.BrokerFacts;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.dialect.RedisDialect;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.settings.BridgeConfig;
 import com.babelqueue.connect.broker.settings.PluginFindings;
@@ -73,7 +73,7 @@ public final class ServerRules {
             PluginFindings.report(
                 config,
                 Finding.warning(
-                    BrokerFacts.REDIS.queueKey(ConnectorSettings.of(config).isSource()),
+                    new RedisDialect().queueKey(ConnectorSettings.of(config).isSource()),
                     "The Redis server of connector %s has the eviction policy %s, so it deletes whole queues when it is full"
                         .formatted(config.connectorName(), policy),
                     "Set maxmemory-policy to noeviction")));

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.redis.LaravelQueue;
 import com.babelqueue.connect.broker.redis.ListEnd;
-import com.babelqueue.connect.broker.rules.JobIdLists;
+import com.babelqueue.connect.broker.rules.dialect.RedisKeyRules;
 import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.EnvelopeScanner;
@@ -33,7 +33,8 @@ final class LaravelPush extends ListPush {
   /** Warns if {@code redis.queue} is a key that no Laravel worker reads. */
   static void warnOfKey(RedisSinkConfig config) {
     if (config.isLaravel() && config.destination().isFixed()) {
-      JobIdLists.warningOfLaravelKey(RedisSinkConfig.QUEUE.key(), RedisSinkConfig.QUEUE.of(config))
+      RedisKeyRules.warningOfLaravelKey(
+              RedisSinkConfig.QUEUE.key(), RedisSinkConfig.QUEUE.of(config))
           .ifPresent(warning -> PluginFindings.report(config, warning));
     }
   }

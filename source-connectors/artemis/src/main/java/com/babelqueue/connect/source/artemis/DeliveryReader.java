@@ -9,7 +9,7 @@ import com.babelqueue.connect.broker.artemis.ArtemisProperties;
 import com.babelqueue.connect.broker.artemis.internal.MessageSections;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
-import com.babelqueue.connect.broker.message.MetadataHeaders;
+import com.babelqueue.connect.broker.model.dialect.ArtemisDialect;
 import com.babelqueue.connect.envelope.AttemptsRule;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.DeliveryBuilder;
@@ -80,7 +80,7 @@ final class DeliveryReader {
     Long ttl = properties.build().ttlMillis();
     if (ttl != null && expiryDelay.explains(MessageSections.of(message), clock)) {
       properties.set(MessageProperty.TTL_MS, null);
-      metadata.add(new NativeHeader(MetadataHeaders.ARTEMIS_TTL, ttl));
+      metadata.add(new NativeHeader(ArtemisDialect.TTL_HEADER, ttl));
     }
     List<NativeHeader> headers = ArtemisHeaders.read(message);
     if (body.type() != null && !tooLarge) {

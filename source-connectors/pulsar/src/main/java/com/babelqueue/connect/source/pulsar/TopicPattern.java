@@ -4,7 +4,7 @@ import static com.babelqueue.connect.source.settings.WildcardSettings.EXCLUDE;
 import static com.babelqueue.connect.source.settings.WildcardSettings.INCLUDE_DEAD_LETTERS;
 
 import com.babelqueue.connect.broker.metrics.SkipReason;
-import com.babelqueue.connect.broker.model.ParkedQueues;
+import com.babelqueue.connect.broker.model.dialect.PulsarDialect;
 import com.babelqueue.connect.broker.pulsar.PulsarTopic;
 import com.babelqueue.connect.broker.pulsar.internal.TopicWatch;
 import com.babelqueue.connect.broker.rules.Finding;
@@ -53,10 +53,12 @@ final class TopicPattern {
       skips.put(regex(path(config.deadLetters().wildcard())), SkipReason.OWN_REJECTS);
     }
     String local = pattern.pattern().substring(pattern.pattern().lastIndexOf('/') + 1);
-    for (String ending : ParkedQueues.skippedByPulsar(local, INCLUDE_DEAD_LETTERS.of(config))) {
+    for (String ending : PulsarDialect.skippedEndings(local, INCLUDE_DEAD_LETTERS.of(config))) {
       skips.put(
           Pattern.compile(".*[^" + SLASH + "]" + ending),
-          ending.equals(ParkedQueues.RETRY_SUFFIX) ? SkipReason.INTERNAL : SkipReason.DEAD_LETTERS);
+          ending.equals(PulsarDialect.RETRY_SUFFIX)
+              ? SkipReason.INTERNAL
+              : SkipReason.DEAD_LETTERS);
     }
   }
 

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.babelqueue.connect.broker.redis.ListEnd;
 import com.babelqueue.connect.broker.rules.Finding;
-import com.babelqueue.connect.broker.rules.JobIdLists;
+import com.babelqueue.connect.broker.rules.dialect.RedisKeyRules;
 import com.babelqueue.connect.broker.settings.PluginFindings;
 import java.util.Optional;
 import java.util.Set;
@@ -69,9 +69,9 @@ final class FrameworkLists {
 
   private Optional<Finding> ofKey(String queue) {
     if (config.isLaravel()) {
-      return JobIdLists.warningOfLaravelKey(RedisSourceConfig.QUEUES.key(), queue);
+      return RedisKeyRules.warningOfLaravelKey(RedisSourceConfig.QUEUES.key(), queue);
     }
-    return JobIdLists.warningOfKey(queue)
+    return RedisKeyRules.warningOfKey(queue)
         .or(() -> CELERY.matcher(queue).matches() ? pushedLeft(queue, "Celery") : Optional.empty());
   }
 
@@ -79,7 +79,7 @@ final class FrameworkLists {
     int length = Math.min(element.length, SEARCHED_BYTES);
     String start = new String(element, 0, length, ISO_8859_1);
     if (queue.contains(":") && UUID.matcher(start).matches()) {
-      return Optional.of(JobIdLists.ofSource(queue, "Dramatiq"));
+      return Optional.of(RedisKeyRules.ofSource(queue, "Dramatiq"));
     }
     String ends = start + new String(element, element.length - length, length, ISO_8859_1);
     if (ends.contains("\"delivery_info\"") && ends.contains("\"delivery_tag\"")) {

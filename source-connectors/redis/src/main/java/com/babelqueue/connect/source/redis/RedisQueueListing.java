@@ -2,10 +2,10 @@ package com.babelqueue.connect.source.redis;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.metrics.SkipReason;
+import com.babelqueue.connect.broker.model.dialect.JobIdLists;
 import com.babelqueue.connect.broker.redis.RedisConnections;
 import com.babelqueue.connect.broker.redis.RedisQueueType;
 import com.babelqueue.connect.broker.redis.RedisSurvey;
-import com.babelqueue.connect.broker.rules.JobIdLists;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.config.EnumSetting;
 import com.babelqueue.connect.config.WildcardPattern;

@@ -2,6 +2,8 @@ package com.babelqueue.connect.source.mapping;
 
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.model.dialect.BrokerDialect;
+import com.babelqueue.connect.broker.model.dialect.Dialects;
 import com.babelqueue.connect.source.Delivery;
 import java.time.DateTimeException;
 import java.time.OffsetDateTime;
@@ -15,13 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MessageTime {
   private static final Set<String> BROKER_TIME_HEADERS =
-      Set.of(
-          "sqs.sent.timestamp",
-          "servicebus.enqueued.time",
-          "pulsar.publish.time",
-          "redis.stream.id",
-          "artemis.timestamp",
-          "rabbitmq.timestamp");
+      Set.copyOf(Dialects.each(BrokerDialect::timeHeader));
 
   /** Matches epoch milliseconds, optionally followed by the counter of a Redis stream id. */
   private static final Pattern MILLIS = Pattern.compile("(\\d{1,15})(-\\d+)?");

@@ -4,7 +4,8 @@ import com.babelqueue.connect.broker.ExactText;
 import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.LabeledValue;
 import com.babelqueue.connect.broker.message.MessageProperty;
-import com.babelqueue.connect.broker.message.MetadataHeaders;
+import com.babelqueue.connect.broker.model.dialect.ArtemisDialect;
+import com.babelqueue.connect.broker.model.dialect.ServiceBusDialect;
 import com.babelqueue.connect.source.Delivery;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -47,7 +48,7 @@ final class MessageContent {
    * delivery. A producer's header of the same name is digested.
    */
   private static final Set<String> UNDIGESTED_METADATA =
-      Set.of(MetadataHeaders.ARTEMIS_TTL, MetadataHeaders.SERVICE_BUS_TTL);
+      Set.of(ArtemisDialect.TTL_HEADER, ServiceBusDialect.TTL_HEADER);
 
   /**
    * Properties that are digested explicitly, because some brokers report them in neither headers

@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.settings;
 
 import com.babelqueue.connect.broker.message.BodyPath;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.MetadataHeaders;
 import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.config.Choices;
@@ -26,12 +27,6 @@ public record KeySelector(Kind kind, String name) {
     BODY,
     DATA
   }
-
-  /**
-   * The metadata headers with a broker-assigned message id that is not available as a message
-   * property.
-   */
-  public static final List<String> ID_METADATA = List.of("pulsar.message.id", "redis.stream.id");
 
   private static final String HEADER_PREFIX = "header:";
   private static final String PROPERTY_PREFIX = "property:";
@@ -88,8 +83,8 @@ public record KeySelector(Kind kind, String name) {
   /** Returns the headers and metadata that the key may be read from. */
   public List<String> headers() {
     return switch (kind) {
-      case ID -> ID_METADATA;
-      case GROUP -> List.of("rabbitmq.routing.key");
+      case ID -> MetadataHeaders.IDS;
+      case GROUP -> MetadataHeaders.GROUPS;
       case HEADER -> List.of(name.strip());
       default -> List.of();
     };

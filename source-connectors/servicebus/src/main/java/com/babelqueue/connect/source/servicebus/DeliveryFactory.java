@@ -5,7 +5,7 @@ import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
-import com.babelqueue.connect.broker.message.MetadataHeaders;
+import com.babelqueue.connect.broker.model.dialect.ServiceBusDialect;
 import com.babelqueue.connect.broker.servicebus.DeliveryLimits;
 import com.babelqueue.connect.broker.servicebus.ServiceBusBinding;
 import com.babelqueue.connect.broker.servicebus.ServiceBusProperties;
@@ -59,7 +59,7 @@ final class DeliveryFactory {
       properties = properties.without(MessageProperty.TTL_MS::equals);
     } else if (ttl != null && !limits.isTimeToLiveOfProducer(arrival.stream().entity(), ttl)) {
       properties = properties.without(MessageProperty.TTL_MS::equals);
-      metadata.add(new NativeHeader(MetadataHeaders.SERVICE_BUS_TTL, ttl));
+      metadata.add(new NativeHeader(ServiceBusDialect.TTL_HEADER, ttl));
     }
     reading
         .properties(properties)

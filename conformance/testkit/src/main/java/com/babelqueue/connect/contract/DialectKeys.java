@@ -5,50 +5,54 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.config.EnumSetting;
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
- * Holds a broker's row in {@code BrokerFacts} against its connector. It uses reflection, since the
- * tests of the module with that table need this one.
+ * Holds a broker's {@code BrokerDialect} against its connector. It uses reflection, since the tests
+ * of the module with the dialects need this one.
  */
-final class BrokerRow {
-  private static final Set<String> SINK_FACTS = Set.of("EXCHANGE_KEY", "ROUTING_KEY", "FRAME_KEY");
+final class DialectKeys {
+  /** The methods of a dialect that return a key which only a sink has. */
+  private static final Set<String> OF_SINKS =
+      Set.of("destinationKey", "groupKey", "exchangeKey", "routingKey", "unroutableKey");
 
   private final Class<?> connector;
   private final ConfigDef definition;
-  private final Object row;
+  private final Object dialect;
 
-  BrokerRow(Class<?> connector, ConfigDef definition) throws ReflectiveOperationException {
+  DialectKeys(Class<?> connector, ConfigDef definition) throws ReflectiveOperationException {
     this.connector = connector;
     this.definition = definition;
-    this.row = call(view(Map.of("connector.class", connector.getName())), "broker");
+    this.dialect = call(view(Map.of("connector.class", connector.getName())), "broker");
   }
 
-  /** Passes for a third party's broker, which has no row. */
+  /** Passes for a third party's broker, which has no dialect. */
   void verify(String direction) throws IOException, ReflectiveOperationException {
-    if (call(row, "isListed").equals(false)) {
+    if (call(dialect, "isListed").equals(false)) {
       assertThat(connector.getName())
-          .as("a connector without a row")
+          .as("a connector without a dialect")
           .doesNotStartWith("com.babelqueue.");
       return;
     }
     Map<String, String> example =
-        ConnectorExample.read(call(row, "prefix") + "-" + direction + ".json").settings();
-    example.computeIfPresent("rabbitmq.uri", (key, placeholder) -> "amqp://localhost");
-    example.computeIfPresent(
-        "servicebus.connection.string",
-        (key, placeholder) ->
-            "Endpoint=sb://localhost/;SharedAccessKeyName=any;SharedAccessKey=any");
-    for (Object key : (List<?>) call(row, "addressKeys")) {
+        ConnectorExample.read(call(dialect, "prefix") + "-" + direction + ".json").settings();
+    for (Object key : (List<?>) call(dialect, "addressKeys")) {
       assertThat(definition.names()).contains(key.toString());
+      if (example.getOrDefault(key.toString(), "").contains("${")) {
+        example.put(
+            key.toString(),
+            ((Optional<?>) call(dialect, "standInAddress")).orElseThrow().toString());
+      }
     }
+    assertThat(definition.names()).containsAll(keys(direction.equals("sink")));
     if (direction.equals("source")) {
       verifySource(example);
     } else {
@@ -57,46 +61,47 @@ final class BrokerRow {
   }
 
   private void verifySource(Map<String, String> example) throws ReflectiveOperationException {
-    assertThat(call(configure(example), "queuesSetting")).isEqualTo(call(row, "queuesKey"));
-    Map<String, String> facts = facts();
-    facts.forEach((fact, key) -> {
-      if (fact.endsWith("_KEY") && !SINK_FACTS.contains(fact)) {
-        assertThat(definition.names()).as(fact).contains(key);
-      }
-    });
-    if (facts.containsKey("STREAM_VALUE")) {
-      String stream = facts.get("STREAM_KEY");
-      definition.configKeys().get(stream).validator.ensureValid(stream, facts.get("STREAM_VALUE"));
-    }
-    if (facts.containsKey("DEFAULT_SUBSCRIPTION")) {
-      example.remove(facts.get("SUBSCRIPTION_KEY"));
-      assertThat(call(configure(example), "subscriptionName"))
-          .isEqualTo(facts.get("DEFAULT_SUBSCRIPTION"));
+    assertThat(call(configure(example), "queuesSetting")).isEqualTo(call(dialect, "queuesKey"));
+    String subscription = call(dialect, "defaultSubscription").toString();
+    if (!subscription.isEmpty()) {
+      example.remove(call(dialect, "subscriptionKey").toString());
+      assertThat(call(configure(example), "subscriptionName")).isEqualTo(subscription);
     }
   }
 
-  private Map<String, String> facts() {
-    Map<String, String> facts = new HashMap<>();
-    ((Map<?, ?>) call(row, "facts"))
-        .forEach((fact, text) -> facts.put(fact.toString(), text.toString()));
-    return facts;
+  /**
+   * Returns the keys in the dialect's methods and constants: those of a sink alone, or all others.
+   */
+  private List<String> keys(boolean sink) throws IllegalAccessException {
+    List<String> keys = new ArrayList<>();
+    for (Method method : dialect.getClass().getMethods()) {
+      String name = method.getName();
+      if (name.endsWith("Key")
+          && method.getParameterCount() == 0
+          && OF_SINKS.contains(name) == sink) {
+        keys.add(call(dialect, name).toString());
+      }
+    }
+    for (Field constant : dialect.getClass().getDeclaredFields()) {
+      if (constant.getName().endsWith("_KEY") && constant.getName().startsWith("SINK_") == sink) {
+        constant.setAccessible(true);
+        keys.add(constant.get(null).toString());
+      }
+    }
+    keys.removeIf(String::isEmpty);
+    return keys;
   }
 
   private void verifySink(Map<String, String> example) throws ReflectiveOperationException {
     assertThat(call(configure(example), "destinationSetting"))
-        .isEqualTo(call(row, "destinationKey"));
-    Map<String, String> keys = facts();
-    keys.keySet().retainAll(SINK_FACTS);
-    assertThat(definition.names()).containsAll(keys.values());
-    String group = call(row, "groupKey").toString();
-    assertThat(group.isEmpty() || definition.names().contains(group)).as(group).isTrue();
+        .isEqualTo(call(dialect, "destinationKey"));
     verifyFields(call(configure(example), "nativeFields"));
     Enum<?> strongest =
         (Enum<?>) call(ReflectionSupport.newInstance(connector), "strongestDelivery");
     for (Object delivery : strongest.getDeclaringClass().getEnumConstants()) {
       String guarantee = EnumSetting.text((Enum<?>) delivery);
       example.put("delivery.guarantee", guarantee);
-      assertThat(call(row, "skipsByOffset", view(example)))
+      assertThat(call(dialect, "skipsByOffset", view(example)))
           .as(guarantee)
           .isEqualTo(call(configure(example), "deduplicatesByOffset"));
       if (delivery.equals(strongest)) {
@@ -114,10 +119,10 @@ final class BrokerRow {
     }
     settable.remove("body.types");
     // Pulsar's field only tells whether there is a body, which no setting changes.
-    settable.removeIf(key -> key.equals("body.kind") && row.toString().equals("pulsar"));
+    settable.removeIf(key -> key.equals("body.kind") && call(dialect, "prefix").equals("pulsar"));
     List<Object> listed = new ArrayList<>();
-    ((Set<?>) call(row, "fields")).forEach(property -> listed.add(call(property, "key")));
-    ((Map<?, ?>) call(row, "fieldKeys"))
+    ((Set<?>) call(dialect, "fields")).forEach(property -> listed.add(call(property, "key")));
+    ((Map<?, ?>) call(dialect, "fieldKeys"))
         .forEach((property, key) -> {
           listed.add(call(property, "key"));
           if (!key.toString().startsWith("rabbitmq.property.")) {

@@ -1,46 +1,38 @@
-package com.babelqueue.connect.broker.rules;
+package com.babelqueue.connect.broker.rules.dialect;
 
-import com.babelqueue.connect.broker.model.BrokerFacts;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.dialect.JobIdLists;
+import com.babelqueue.connect.broker.model.dialect.RedisDialect;
+import com.babelqueue.connect.broker.rules.Finding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Recognizes the Redis lists in which a job framework keeps only job ids, and lists that no job
- * worker reads. Shared by the connectors and the command line. Stateless.
+ * Finds the Redis lists that hold only job ids, and those that no job worker reads. Shared by the
+ * connectors and the command line. Stateless.
  */
-public final class JobIdLists {
-  private static final String SETTING = BrokerFacts.REDIS.queuesKey();
+public final class RedisKeyRules {
+  private static final RedisDialect REDIS = new RedisDialect();
+  private static final String SETTING = REDIS.queuesKey();
 
-  /** Matches BullMQ's keys under its default prefix, and its waiting list under any prefix. */
-  private static final Pattern BULLMQ = Pattern.compile("(.*:)?\\{?bull}?:.+|[^:]+:.+:wait");
-
-  private static final Pattern RQ = Pattern.compile("rq:.+|.*:rq:queue:.+");
-  private static final Pattern DRAMATIQ = Pattern.compile("(.*:)?\\{?dramatiq[^:]*:.+");
-
-  /** Matches the frameworks' queues under their default prefixes, which no other list has. */
-  private static final Pattern CERTAIN =
-      Pattern.compile("(bull|\\{bull}):.+:wait|rq:queue:.+|dramatiq:[^:]+");
-
-  private JobIdLists() {}
+  private RedisKeyRules() {}
 
   /**
    * Refuses the lists that are certain to hold job ids, and warns a sink of those that may. A
    * source's task warns of the latter itself, with {@link #warningOfKey}.
    */
   static List<Finding> ofNames(ConnectorSettings settings) {
-    if (!settings.broker().usesLists(settings)) {
+    if (!REDIS.usesLists(settings)) {
       return List.of();
     } else if (settings.isSource()) {
       return settings.list(SETTING).stream()
           .filter(JobIdLists::isCertain)
-          .map(key -> ofSource(key, frameworkOf(key).orElseThrow()))
+          .map(key -> ofSource(key, JobIdLists.frameworkOf(key).orElseThrow()))
           .toList();
     }
-    String destination = BrokerFacts.REDIS.destinationKey();
+    String destination = REDIS.destinationKey();
     return Stream.concat(ofSink(settings, destination), ofSink(settings, destination + ".allowed"))
         .toList();
   }
@@ -50,7 +42,7 @@ public final class JobIdLists {
         // Colons within a template variable are not part of the key.
         .map(key -> key.replaceAll("\\$\\{[^}]*}", "*"))
         .flatMap(key ->
-            frameworkOf(key).stream()
+            JobIdLists.frameworkOf(key).stream()
                 .map(framework ->
                     finding(
                         setting,
@@ -64,16 +56,18 @@ public final class JobIdLists {
    * Warns of job-id lists that a Redis source reads, and of a source's or sink's invalid Laravel
    * keys.
    */
-  public static List<Finding> of(ConnectorSettings settings) {
+  static List<Finding> of(ConnectorSettings settings) {
     List<Finding> found = new ArrayList<>();
-    if (!BrokerFacts.REDIS.readsStreams(settings)) {
+    if (!REDIS.readsStreams(settings)) {
       settings.list(SETTING).forEach(key -> warningOfKey(key).ifPresent(found::add));
     }
-    String setting = BrokerFacts.REDIS.queueKey(settings.isSource());
+    String setting = REDIS.queueKey(settings.isSource());
     for (String key : settings.list(setting)) {
       // Skip a key with a wildcard, template variable or placeholder, since its full text is
       // unknown.
-      if (settings.is("redis.laravel", "true") && !key.contains("*") && !key.contains("${")) {
+      if (settings.is(RedisDialect.LARAVEL_KEY, "true")
+          && !key.contains("*")
+          && !key.contains("${")) {
         warningOfLaravelKey(setting, key).ifPresent(found::add);
       }
     }
@@ -85,27 +79,9 @@ public final class JobIdLists {
    * none, since it skips such lists, and {@link #ofNames} reports the certain ones.
    */
   public static Optional<Finding> warningOfKey(String key) {
-    return key.contains("*") || isCertain(key)
+    return key.contains("*") || JobIdLists.isCertain(key)
         ? Optional.empty()
-        : frameworkOf(key).map(framework -> ofSource(key, framework));
-  }
-
-  public static boolean looksLikeOne(String key) {
-    return frameworkOf(key).isPresent();
-  }
-
-  private static boolean isCertain(String key) {
-    return CERTAIN.matcher(key).matches();
-  }
-
-  private static Optional<String> frameworkOf(String key) {
-    if (RQ.matcher(key).matches()) {
-      return Optional.of("RQ");
-    }
-    if (DRAMATIQ.matcher(key).matches()) {
-      return Optional.of("Dramatiq");
-    }
-    return BULLMQ.matcher(key).matches() ? Optional.of("BullMQ") : Optional.empty();
+        : JobIdLists.frameworkOf(key).map(framework -> ofSource(key, framework));
   }
 
   /**
@@ -137,7 +113,7 @@ public final class JobIdLists {
   private static Finding finding(
       String setting, String key, String framework, String harm, String remedy) {
     String cause = "List %s %s a queue of %s, which holds only job ids. %s";
-    return isCertain(key)
+    return JobIdLists.isCertain(key)
         ? Finding.refusal(setting, cause.formatted(key, "is named as", framework, harm), remedy)
         : Finding.warning(
             setting, cause.formatted(key, "looks like", framework, harm), "If so, " + remedy);
