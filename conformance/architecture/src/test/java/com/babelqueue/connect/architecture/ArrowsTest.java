@@ -2,6 +2,7 @@ package com.babelqueue.connect.architecture;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
@@ -9,15 +10,22 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Who may know whom: the arrows of the design, and what stays out of a room altogether. */
 class ArrowsTest {
   private static final String OURS = "com.babelqueue.";
 
   /** The root package of each broker's client, by the broker's name. */
-  private static final Map<String, String[]> CLIENTS =
+  static final Map<String, String[]> CLIENTS =
       Map.of(
           "sqs", new String[] {"software.amazon."},
           "rabbitmq", new String[] {"com.rabbitmq."},
@@ -25,6 +33,39 @@ class ArrowsTest {
           "pulsar", new String[] {"org.apache.pulsar."},
           "redis", new String[] {"redis.clients.", "io.lettuce."},
           "artemis", new String[] {"jakarta.jms.", "org.apache.qpid.jms.", "org.apache.activemq."});
+
+  /** How often each shared source names a broker. Anything new belongs in the broker's dialect. */
+  private static final String NAMING_A_BROKER =
+      """
+      # Stored names, on which the digests in offsets depend.
+      MessageContent 6
+      # The contract's attempts and version headers.
+      AttemptsRule 10
+      ReconcileAttempts 6
+      SchemaVersionGate 2
+      # The Redis store.
+      IdempotencySettings 26
+      MemoryStore 1
+      StoreKind 1
+      # The domain of Event Hubs, which is a Kafka service.
+      KafkaSettings 1
+      # Only text for users, on which no code branches: descriptions, remedies and help.
+      ExactlyOnceSettings 3
+      FilterOptions 1
+      InitCommand 4
+      InitOptions 5
+      Loss 2
+      Main 1
+      PropertyTemplates 5
+      ReinjectConfig 1
+      RestartCommand 1
+      SettingRules 2
+      SinkConfig 11
+      SkipReason 5
+      SourceConfig 9
+      StatusCommand 1
+      WildcardSettings 1
+      """;
 
   /** What is public in Connect 3.7 as well as in 4.x; the rest may vanish with any release. */
   private static final String[] PUBLIC_KAFKA = {
@@ -106,6 +147,45 @@ class ArrowsTest {
                       .noneMatch(target::startsWith);
                 }))
         .check(Modules.all().shippedClasses());
+  }
+
+  @Test
+  void sharedCodeNamesNoBroker() throws IOException {
+    BrokerNames names = new BrokerNames(CLIENTS.keySet());
+    List<String> found = new ArrayList<>();
+    for (Module module : Modules.all().shipped()) {
+      for (Path source : module.mainSources()) {
+        // The package migration has the converters for other projects' connectors, each for one
+        // broker.
+        boolean shared =
+            !CLIENTS.containsKey(module.broker())
+                && !source.getParent().endsWith("dialect")
+                && !source.getParent().endsWith("cli/migration");
+        long count = shared ? names.countIn(Files.readString(source)) : 0;
+        if (count > 0) {
+          found.add(source.getFileName().toString().replace(".java", " ") + count);
+        }
+      }
+    }
+    assertThat(found)
+        .as("shared sources that name a broker, and how often; ask its BrokerDialect instead")
+        .containsExactlyInAnyOrderElementsOf(
+            NAMING_A_BROKER.lines().filter(line -> !line.startsWith("#")).toList());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          case "pulsar" -> ofSqs(SERVICE_BUS);       | 3
+          String url = "http://host/rabbitmq.uri";   | 1
+          char quote = '"'; // Only on Redis.        | 0
+          /* Artemis */ redistribute("Service Bus"); | 1
+          """)
+  void seesABrokersNameInCodeAndStringsButNotInComments(String source, long count) {
+    assertThat(new BrokerNames(CLIENTS.keySet()).countIn(source)).isEqualTo(count);
   }
 
   @Test
