@@ -29,7 +29,7 @@ final class Modules {
 
   private Modules() {
     Path root = Path.of(System.getProperty("babelqueue.root", ""));
-    for (String path : moduleNames(root.resolve("pom.xml"))) {
+    for (String path : paths(root)) {
       modules.add(new Module(path, root.resolve(path)));
     }
     shippedClasses =
@@ -59,6 +59,11 @@ final class Modules {
       known = new Modules();
     }
     return known;
+  }
+
+  /** Lists the modules without reading their classes. */
+  static List<String> paths(Path root) {
+    return moduleNames(root.resolve("pom.xml"));
   }
 
   private static List<String> moduleNames(Path pom) {
