@@ -2,6 +2,7 @@ package com.babelqueue.connect.cli.dlq;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.LogContext;
+import com.babelqueue.connect.broker.kafka.GroupMembers;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.broker.rules.Finding;
@@ -218,8 +219,8 @@ final class RedriveCommand extends TopicCommand {
         new RedriveTarget(to, Set.copyOf(workTopics), bypass, timestamp.time, overwrite),
         new Recipients(
             sink,
-            group -> TopicReaders.topicsOf(kafka.admin(), group),
-            name -> TopicReaders.groupsOf(kafka.admin(), name)),
+            group -> GroupMembers.topicsOf(kafka.admin(), group),
+            name -> GroupMembers.groupsOf(kafka.admin(), name)),
         target -> kafka.admin().facts(target),
         kafka.writer(),
         context.clock());

@@ -49,6 +49,15 @@ class PackagesTest {
   private static final Pattern IMPORT =
       Pattern.compile("(?m)^import (?:static )?([a-z0-9.]+\\.[A-Z]\\w*)");
 
+  /** Matches the name of a rule. Any class but the model may pass a {@code Finding} on. */
+  private static final Pattern RULE = Pattern.compile("broker\\.rules\\.(?!Finding\\b)");
+
+  /** Matches the sources that may use rules, since they validate, start a task or only report. */
+  private static final Pattern REPORTERS =
+      Pattern.compile(
+          ".*/broker/(rules|validation|survey)/.*"
+              + "|.*(Rules|Findings|Connector|Task|/ProducerWatch|/FrameworkLists)\\.java");
+
   private static final List<String> SOURCE =
       List.of("flow", "mapping", "offsets", "assignment", "engine");
   private static final List<String> COMMON =
@@ -125,6 +134,26 @@ class PackagesTest {
         .dependOnClassesThat(
             resideInAPackage(ROOT + runtime + "..").and(resideOutsideOfPackage(settings)))
         .check(Modules.all().shippedClasses());
+  }
+
+  /** Reads the sources, since the compiler copies constants. */
+  @Test
+  void codeThatMapsOrSettlesAMessageImportsNoRule() throws IOException {
+    List<String> importers = new ArrayList<>();
+    for (Module module : Modules.all().shipped()) {
+      for (Path source : module.mainSources()) {
+        String text = Files.readString(source);
+        boolean isModel = source.toString().contains("/broker/model/");
+        if (!module.path().equals("cli")
+            && !REPORTERS.matcher(source.toString()).matches()
+            && (isModel ? text.contains(ROOT + "broker.rules") : RULE.matcher(text).find())) {
+          importers.add(source.getFileName().toString());
+        }
+      }
+    }
+    assertThat(importers)
+        .as("classes that would change with a warning; take the decision from broker.model")
+        .isEmpty();
   }
 
   @Test

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.broker.rules;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.kafka.GroupMembers;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.model.Keys;
@@ -13,10 +14,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -32,39 +29,6 @@ public final class TopicReaders {
 
   public TopicReaders(KafkaAdmin kafka) {
     this.kafka = kafka;
-  }
-
-  /** The topics that a group's members are assigned now. */
-  public static Set<String> topicsOf(KafkaAdmin kafka, String group)
-      throws BrokerException, InterruptedException {
-    return topicsOf(kafka.members(group));
-  }
-
-  private static Set<String> topicsOf(List<MemberDescription> members) {
-    return members.stream()
-        .flatMap(member -> member.assignment().topicPartitions().stream())
-        .map(TopicPartition::topic)
-        .collect(Collectors.toSet());
-  }
-
-  /**
-   * Returns the consumer groups of a sink's running tasks, as far as this user may see them. Tasks
-   * are recognized by their client ids, which by default contain the connector's name.
-   */
-  public static Set<String> groupsOf(KafkaAdmin kafka, String connector)
-      throws BrokerException, InterruptedException {
-    Predicate<String> isTask =
-        Pattern.compile(Pattern.quote("connector-consumer-" + connector) + "-\\d+")
-            .asMatchPredicate();
-
-    Set<String> found = new TreeSet<>();
-    for (var group : kafka.members(kafka.groups()).entrySet()) {
-      if (group.getValue().orElse(List.of()).stream()
-          .anyMatch(member -> isTask.test(member.clientId()))) {
-        found.add(group.getKey());
-      }
-    }
-    return found;
   }
 
   /**
@@ -104,7 +68,7 @@ public final class TopicReaders {
       }
     }
     for (var group : kafka.members(withoutOffsets).entrySet()) {
-      topicsOf(group.getValue().orElse(List.of()))
+      GroupMembers.topicsOf(group.getValue().orElse(List.of()))
           .forEach(topic -> add.accept(topic, group.getKey()));
     }
     return found;

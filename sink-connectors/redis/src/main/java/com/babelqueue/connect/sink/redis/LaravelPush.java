@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.redis.LaravelQueue;
 import com.babelqueue.connect.broker.redis.ListEnd;
-import com.babelqueue.connect.broker.rules.dialect.RedisKeyRules;
-import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.EnvelopeScanner;
 import com.babelqueue.connect.sink.OutboundMessage;
@@ -28,15 +26,6 @@ final class LaravelPush extends ListPush {
 
   LaravelPush(String queue) {
     super(queue, ListEnd.RIGHT.push());
-  }
-
-  /** Warns if {@code redis.queue} is a key that no Laravel worker reads. */
-  static void warnOfKey(RedisSinkConfig config) {
-    if (config.isLaravel() && config.destination().isFixed()) {
-      RedisKeyRules.warningOfLaravelKey(
-              RedisSinkConfig.QUEUE.key(), RedisSinkConfig.QUEUE.of(config))
-          .ifPresent(warning -> PluginFindings.report(config, warning));
-    }
   }
 
   /** Refuses a queue whose keys a sharded server puts into different slots. */

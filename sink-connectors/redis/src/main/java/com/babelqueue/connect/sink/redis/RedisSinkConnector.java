@@ -7,6 +7,8 @@ import com.babelqueue.connect.broker.redis.ListEnd;
 import com.babelqueue.connect.broker.redis.RedisMode;
 import com.babelqueue.connect.broker.redis.RedisSettings;
 import com.babelqueue.connect.broker.redis.RedisSurvey;
+import com.babelqueue.connect.broker.rules.dialect.RedisKeyRules;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.sink.BridgeSinkConnector;
 import com.babelqueue.connect.sink.SinkConfig;
@@ -80,7 +82,7 @@ public final class RedisSinkConnector extends BridgeSinkConnector {
           MessageDelay.SETTING.key(),
           "Redis can delay messages only on Laravel's queues; remove this setting");
     }
-    LaravelPush.warnOfKey(config);
+    warnOfLaravelKey(config);
     config.redis().check(problems::add);
   }
 
@@ -109,5 +111,14 @@ public final class RedisSinkConnector extends BridgeSinkConnector {
   @Override
   protected String addressSetting(SinkConfig parsed) {
     return ((RedisSinkConfig) parsed).redis().addressKey();
+  }
+
+  /** Warns if {@code redis.queue} is a key that no Laravel worker reads. */
+  static void warnOfLaravelKey(RedisSinkConfig config) {
+    if (config.isLaravel() && config.destination().isFixed()) {
+      RedisKeyRules.warningOfLaravelKey(
+              RedisSinkConfig.QUEUE.key(), RedisSinkConfig.QUEUE.of(config))
+          .ifPresent(warning -> PluginFindings.report(config, warning));
+    }
   }
 }

@@ -15,7 +15,7 @@ public final class RedisSinkTask extends BridgeSinkTask {
   @Override
   protected Sender sender(SinkConfig config, Clock clock) {
     RedisSinkConfig redis = (RedisSinkConfig) config;
-    LaravelPush.warnOfKey(redis);
+    RedisSinkConnector.warnOfLaravelKey(redis);
     return new ListSender(redis);
   }
 }

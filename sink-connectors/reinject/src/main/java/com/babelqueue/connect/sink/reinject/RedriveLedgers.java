@@ -1,12 +1,11 @@
 package com.babelqueue.connect.sink.reinject;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.kafka.GroupMembers;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RecordWriter;
 import com.babelqueue.connect.broker.kafka.TopicFacts;
-import com.babelqueue.connect.broker.rules.Finding;
-import com.babelqueue.connect.broker.rules.TopicReaders;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.sink.reinject.redrive.Ledger;
 import com.babelqueue.connect.sink.reinject.redrive.TopicLedger;
@@ -88,12 +87,12 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
 
   /** Returns the topics that a group currently reads. Call {@link #of} first. */
   Set<String> topicsOf(String group) throws BrokerException, InterruptedException {
-    return TopicReaders.topicsOf(Objects.requireNonNull(kafka), group);
+    return GroupMembers.topicsOf(Objects.requireNonNull(kafka), group);
   }
 
   /** Returns the groups in which a connector currently runs. Call {@link #of} first. */
   Set<String> groupsOf(String connector) throws BrokerException, InterruptedException {
-    return TopicReaders.groupsOf(Objects.requireNonNull(kafka), connector);
+    return GroupMembers.groupsOf(Objects.requireNonNull(kafka), connector);
   }
 
   /** Looks up a target topic. Call {@link #of} first. */
@@ -167,13 +166,8 @@ final class RedriveLedgers implements RedriveEngine.Lookups, AutoCloseable {
       topic = new Topic(range, ledger(reader, range));
       topics.put(name, topic);
       if (config.selection().dryRun() && topics.size() == 1) {
-        TopicReaders readers = new TopicReaders(reader);
-        for (String work : config.workTopics()) {
-          readers
-              .warning(work, Set.of())
-              .map(Finding::line)
-              .ifPresent(warning -> LOG.warn("{}", warning));
-        }
+        ReinjectRules.ofOtherReaders(reader, config)
+            .forEach(warning -> LOG.warn("{}", warning.line()));
       }
     }
     return topic;

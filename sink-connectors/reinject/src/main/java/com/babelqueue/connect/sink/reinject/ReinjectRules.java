@@ -11,9 +11,11 @@ import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.TopicReaders;
 import com.babelqueue.connect.broker.rules.TopicRules;
 import com.babelqueue.connect.broker.validation.SettingsValidation;
 import com.babelqueue.connect.sink.reinject.deadletter.DeadLetterFilter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -161,5 +163,16 @@ final class ReinjectRules implements SettingsValidation.Rules<ReinjectConfig> {
   @Override
   public String address() {
     return KafkaSettings.BOOTSTRAP_SERVERS;
+  }
+
+  /** Warns of the other consumers that would get a redrive's records again. */
+  static List<Finding> ofOtherReaders(KafkaAdmin kafka, ReinjectConfig config)
+      throws BrokerException, InterruptedException {
+    TopicReaders readers = new TopicReaders(kafka);
+    List<Finding> warnings = new ArrayList<>();
+    for (String work : config.workTopics()) {
+      readers.warning(work, Set.of()).ifPresent(warnings::add);
+    }
+    return warnings;
   }
 }

@@ -5,6 +5,8 @@ import com.babelqueue.connect.broker.CallPool;
 import com.babelqueue.connect.broker.LogContext;
 import com.babelqueue.connect.broker.kafka.TopicStates;
 import com.babelqueue.connect.broker.metrics.MetricsRegistration;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.SourceTopics;
 import com.babelqueue.connect.broker.retry.Backoff;
 import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.logging.EscapingLogger;
@@ -12,7 +14,6 @@ import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.assignment.QueueSearch;
 import com.babelqueue.connect.source.mapping.RecordMapper;
-import com.babelqueue.connect.source.mapping.SourceTopicRules;
 import com.babelqueue.connect.source.mapping.StartFindings;
 import com.babelqueue.connect.source.offsets.DeliveryTracking;
 import java.time.Clock;
@@ -106,7 +107,10 @@ public final class EngineThread implements Runnable {
             search,
             receiver,
             new RecordMapper(
-                config, binding, SourceTopicRules.canAsk(config) ? topics : null, clock),
+                config,
+                binding,
+                new SourceTopics(ConnectorSettings.of(config)).canBeLookedUp() ? topics : null,
+                clock),
             handoff,
             tracking,
             config.idempotency().deduplicator(System::nanoTime),

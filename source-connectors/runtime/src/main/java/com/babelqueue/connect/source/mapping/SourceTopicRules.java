@@ -61,14 +61,6 @@ public final class SourceTopicRules {
     }
   }
 
-  /**
-   * Whether the records' topics can be looked up in Kafka: {@code kafka.bootstrap.servers} is set,
-   * and no transform renames topics.
-   */
-  public static boolean canAsk(SourceConfig config) {
-    return new SourceTopics(ConnectorSettings.of(config)).canBeLookedUp();
-  }
-
   /** Reports producer overrides that could lose a message or fail the task. */
   public static void producer(SourceConfig config, BiConsumer<String, String> problems) {
     ConnectorSettings settings = ConnectorSettings.of(config);
@@ -104,7 +96,7 @@ public final class SourceTopicRules {
     try (KafkaAdmin topics = KafkaAdmin.open(config.kafka(), config.connectorName() + "-check")) {
       Set<String> existing = topics.topics();
       checkRoutes(config, existing);
-      if (canAsk(config)) {
+      if (new SourceTopics(ConnectorSettings.of(config)).canBeLookedUp()) {
         checkBatchSize(config, topics, existing, WorkerVersion.current());
       }
       TopicRules.ofSource(ConnectorSettings.of(config), List.of()).validate(topics::factsForWriter);

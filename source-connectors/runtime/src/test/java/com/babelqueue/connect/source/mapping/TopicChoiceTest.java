@@ -7,6 +7,8 @@ import static com.babelqueue.connect.source.mapping.RecordMapperTest.produced;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.SourceTopics;
 import com.babelqueue.connect.envelope.PutAsideHeaders;
 import com.babelqueue.connect.source.Deliveries;
 import com.babelqueue.connect.source.Delivery;
@@ -82,7 +84,7 @@ class TopicChoiceTest {
             "transforms", "first, last",
             "transforms.last.type", type);
 
-    assertThat(SourceTopicRules.canAsk(new TestSourceConfig(settings))).isEqualTo(asked);
+    assertThat(new SourceTopics(new ConnectorSettings(settings)).canBeLookedUp()).isEqualTo(asked);
   }
 
   @ParameterizedTest
