@@ -63,17 +63,7 @@ final class NewConnector {
       throw options.usage(
           "The queue name must not be empty, and the topic name may contain only letters, digits, '.', '_' and '-'");
     }
-    if (options.region != null && !hasRegions(broker)) {
-      throw options.usage(
-          Dialects.ALL.stream()
-              .filter(NewConnector::hasRegions)
-              .map(BrokerDialect::prefix)
-              .collect(Collectors.joining(" and ", "--region is for ", " only; use --address")));
-    }
-    if (options.exactlyOnce && direction == Direction.sink) {
-      throw options.usage(
-          "--exactly-once is for sources; for a sink use --set delivery.guarantee=...");
-    }
+    refuseOptionsThatDoNotApply();
     Map<String, String> config =
         config(
             options.queue == null && options.topic == null ? exampleQueue() : queueName, topicName);
@@ -120,6 +110,24 @@ final class NewConnector {
         Assumptions.of(
             new ConnectorSettings(config),
             options.topic != null || options.settings.containsKey(Keys.KAFKA_TOPIC)));
+    notePlaceholders(config);
+  }
+
+  private void refuseOptionsThatDoNotApply() {
+    if (options.region != null && !hasRegions(broker)) {
+      throw options.usage(
+          Dialects.ALL.stream()
+              .filter(NewConnector::hasRegions)
+              .map(BrokerDialect::prefix)
+              .collect(Collectors.joining(" and ", "--region is for ", " only; use --address")));
+    }
+    if (options.exactlyOnce && direction == Direction.sink) {
+      throw options.usage(
+          "--exactly-once is for sources; for a sink use --set delivery.guarantee=...");
+    }
+  }
+
+  private void notePlaceholders(Map<String, String> config) {
     config.forEach((key, value) -> {
       if (Secrets.isPlaceholder(value)
           && !options.settings.containsKey(key)
