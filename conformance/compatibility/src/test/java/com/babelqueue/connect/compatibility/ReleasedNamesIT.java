@@ -2,6 +2,7 @@ package com.babelqueue.connect.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.contract.ShippedBrokers;
 import com.babelqueue.connect.harness.PluginJar;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +25,7 @@ class ReleasedNamesIT {
 
   static Stream<String> plugins() {
     Stream<String> connectors =
-        Stream.of("artemis", "pulsar", "rabbitmq", "redis", "servicebus", "sqs")
+        ShippedBrokers.names().stream()
             .flatMap(
                 broker -> Stream.of("source-connectors/" + broker, "sink-connectors/" + broker));
     return Stream.concat(Stream.of(TRANSFORMS, "sink-connectors/reinject"), connectors);

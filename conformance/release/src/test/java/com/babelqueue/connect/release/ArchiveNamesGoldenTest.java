@@ -1,6 +1,7 @@
 package com.babelqueue.connect.release;
 
 import com.babelqueue.connect.contract.GoldenFile;
+import com.babelqueue.connect.contract.ShippedBrokers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,7 @@ class ArchiveNamesGoldenTest {
   @Test
   void areUnchanged() {
     List<String> modules = new ArrayList<>(List.of("smt", "sink-connectors/reinject"));
-    for (String broker : List.of("artemis", "pulsar", "rabbitmq", "redis", "servicebus", "sqs")) {
+    for (String broker : ShippedBrokers.names()) {
       modules.addAll(List.of("source-connectors/" + broker, "sink-connectors/" + broker));
     }
     Path unused = Path.of("");

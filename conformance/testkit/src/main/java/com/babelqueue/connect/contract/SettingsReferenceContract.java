@@ -120,7 +120,7 @@ public abstract class SettingsReferenceContract {
   }
 
   @Test
-  final void theTableOfBrokersAgreesWithTheConnector() throws Exception {
+  final void theDialectAgreesWithTheConnector() throws Exception {
     new DialectKeys(connector, definition).verify(direction);
   }
 
