@@ -111,8 +111,16 @@ public final class EnvelopeWriter {
       return this;
     }
 
-    /** Whether the payload, the URN, the queue or an id has an unpaired surrogate (ACC-6). */
+    /**
+     * Whether the payload, the URN, an id or a text in {@code meta} has an unpaired surrogate
+     * (ACC-6).
+     */
     public boolean hasUnpairedSurrogate() {
+      for (Object value : extraMeta.values()) {
+        if (value instanceof String text && !JsonText.isWhole(text)) {
+          return true;
+        }
+      }
       return unpairedInData
           || !JsonText.isWhole(urn)
           || !JsonText.isWhole(queue)

@@ -20,10 +20,12 @@ public final class JsonMembers {
 
   private final byte[] json;
   private final Map<String, Member> members;
+  private final boolean unpairedSurrogate;
 
-  private JsonMembers(byte[] json, Map<String, Member> members) {
+  private JsonMembers(byte[] json, Map<String, Member> members, boolean unpairedSurrogate) {
     this.json = json;
     this.members = members;
+    this.unpairedSurrogate = unpairedSurrogate;
   }
 
   /**
@@ -44,7 +46,8 @@ public final class JsonMembers {
   }
 
   private static @Nullable JsonMembers read(byte[] json, boolean mayRepeat) {
-    Refusal refusal = SCANNER.scan(json).refusal();
+    Envelope scanned = SCANNER.scan(json);
+    Refusal refusal = scanned.refusal();
     if (refusal == Refusal.NOT_AN_OBJECT) {
       return null;
     }
@@ -52,17 +55,22 @@ public final class JsonMembers {
       throw new IllegalArgumentException(
           "is not valid JSON, or is nested too deeply: " + refusal.code());
     }
-    return ofObject(json, mayRepeat);
+    return ofObject(json, mayRepeat, scanned.hasUnpairedSurrogate());
   }
 
-  private static JsonMembers ofObject(byte[] json, boolean mayRepeat) {
+  private static JsonMembers ofObject(byte[] json, boolean mayRepeat, boolean unpairedSurrogate) {
     Map<String, Member> members = new LinkedHashMap<>();
     for (Member member : JsonOutline.of(json, EnvelopeScanner.DEFAULT_MAX_DEPTH).root()) {
       if (members.put(member.name(), member) != null && !mayRepeat) {
         throw new IllegalArgumentException("has a member name more than once in one object");
       }
     }
-    return new JsonMembers(json, Collections.unmodifiableMap(members));
+    return new JsonMembers(json, Collections.unmodifiableMap(members), unpairedSurrogate);
+  }
+
+  /** Whether the whole parsed text has an escape for an unpaired surrogate (ACC-6). */
+  public boolean hasUnpairedSurrogate() {
+    return unpairedSurrogate;
   }
 
   public Set<String> names() {
@@ -96,6 +104,6 @@ public final class JsonMembers {
     Member member = members.get(name);
     return member == null || member.type() != JsonType.OBJECT
         ? null
-        : ofObject(slice(member), false);
+        : ofObject(slice(member), false, unpairedSurrogate);
   }
 }

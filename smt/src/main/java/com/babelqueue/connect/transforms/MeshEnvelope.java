@@ -63,6 +63,9 @@ record MeshEnvelope(@Nullable String wrapField, @Nullable String defaultNode, St
     if (cause != null && !traceable) {
       draft.meta(CAUSATION_ID, cause);
     }
+    if (draft.hasUnpairedSurrogate()) {
+      throw MeshViolation.unpairedSurrogate();
+    }
     return draft.toBytes();
   }
 

@@ -42,7 +42,7 @@ public final class MeshEvent<R extends ConnectRecord<R>> extends RecordTransform
 
   private static final String REASON = "no_mesh_event";
 
-  private final EnvelopeScanner scanner = new EnvelopeScanner();
+  private final EnvelopeScanner scanner = new EnvelopeScanner().refusingUnpairedSurrogates();
   private final Clock clock;
   private MeshSettings settings;
   private boolean causationReported;

@@ -21,6 +21,9 @@ final class MeshFixture {
       throw new MeshViolation(
           "is not a JSON object with module, key, body and headers, which mode=from-fixture needs");
     }
+    if (event.hasUnpairedSurrogate()) {
+      throw MeshViolation.unpairedSurrogate();
+    }
     MeshHeaders checked = MeshHeaders.of(name -> text(headers, name));
     String node = event.names().contains("node") ? event.text("node") : checked.node();
     if (!checked.node().equals(node)) {

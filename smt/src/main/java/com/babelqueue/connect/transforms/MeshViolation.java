@@ -10,4 +10,9 @@ final class MeshViolation extends Exception {
   MeshViolation(String message) {
     super(message);
   }
+
+  static MeshViolation unpairedSurrogate() {
+    return new MeshViolation(
+        "has a string with an unpaired surrogate, which is not valid Unicode; make the producer cut text only between characters");
+  }
 }

@@ -9,6 +9,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An event in an envelope, and back. */
 class MeshConversionTest extends MeshEventCases {
@@ -96,6 +97,30 @@ class MeshConversionTest extends MeshEventCases {
             + "\"created_at\":1749132727000}}";
     assertThat(envelope).contains(part);
     assertRefused(record("t", envelope.replace(part, other), Map.of()), "from-babelqueue", reason);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{\"a\":\"canary#\"}", "{\"canary#\":1}", "[\"canary#\"]"})
+  void convertsNoPayloadWithAnUnpairedSurrogate(String payload) {
+    settings.put("wrap.field", "value");
+    String whole = payload.replace("#", "\\ud83d\\ude00");
+    String cut = payload.replace("#", "\\ud83d");
+    String envelope = (String) apply(record(SUBJECT, whole, headers), "to-babelqueue").value();
+    SourceRecord cutEnvelope = record("t", envelope.replace("\\ude00", ""), Map.of());
+
+    assertRefused(record(SUBJECT, cut, headers), "to-babelqueue", "unpaired surrogate");
+    assertRefused(record("t", fixture(cut, ""), Map.of()), "from-fixture", "unpaired surrogate");
+    assertRefused(cutEnvelope, "from-babelqueue", "unpaired_surrogate");
+    assertRefused(cutEnvelope, "to-babelqueue", "has no header");
+    assertThat(apply(record("t", envelope, Map.of()), "from-babelqueue").value()).isEqualTo(whole);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"x-node", "x-schema", "x-causation-id"})
+  void convertsNoHeaderWithAnUnpairedSurrogate(String name) {
+    headers.put(name, "canary\ud83d");
+
+    assertRefused(event(), "to-babelqueue", "unpaired surrogate");
   }
 
   @Test
