@@ -1,25 +1,21 @@
 package com.babelqueue.connect.transforms;
 
+import com.babelqueue.connect.transforms.EcmaSyntax.Form;
+import com.networknt.schema.SchemaException;
 import com.networknt.schema.regex.RegularExpression;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A schema's regular expression with a limit on its work. Java's matcher is tried first, since it
- * is fastest for ordinary text. But its backtracking can take exponential time, and each repetition
- * of a group takes stack space, so a {@link PatternAutomaton} takes over in those cases. Not
- * thread-safe.
+ * A schema's regular expression, matched by Java's engine with a limit on the characters that it
+ * reads. The two {@link Form forms} give the same verdicts, and the fast one is used where it
+ * works. Not thread-safe.
  */
 final class BoundedPattern implements RegularExpression {
-  /** The characters that Java's matcher may read before the automaton takes over. */
-  private static final long FIRST_READS = 1_000;
+  /** About a tenth of a second. Without it, a short hostile text could use the whole budget. */
+  private static final long MAX_READS = 10_000_000;
 
-  private static final long FIRST_READS_PER_CHARACTER = 20;
-
-  /** The characters that Java's matcher may read if the pattern has no automaton. */
-  private static final long MAX_READS = 1_000_000;
-
-  private static final long MAX_READS_PER_CHARACTER = 100;
+  /** The further reads allowed for each pair of a character in the text and one in the pattern. */
+  private static final long READS_PER_PAIR = 4;
 
   /** With a shorter text, an overflow is due to the nesting of the value, not to the pattern. */
   private static final int MIN_OVERFLOW_LENGTH = 200;
@@ -27,23 +23,19 @@ final class BoundedPattern implements RegularExpression {
   /** How many character reads take about as long as creating a matcher. */
   private static final int READS_PER_MATCHER = 20;
 
-  private final Pattern pattern;
+  private final Pattern fast;
+  private final Pattern general;
+  private final long readsPerCharacter;
   private final ValidationBudget budget;
-  private final long firstReadsPerCharacter;
-  private boolean automatonRequested;
-  private @Nullable PatternAutomaton automaton;
 
   /** Just under the shortest text that overflowed the stack, which is slow to repeat. */
   private int overflowLength = Integer.MAX_VALUE;
 
   BoundedPattern(String regex, ValidationBudget budget) {
-    this.pattern = Pattern.compile(regex);
+    this.fast = EcmaSyntax.compile(regex, Form.FAST);
+    this.general = EcmaSyntax.compile(regex, Form.GENERAL);
+    this.readsPerCharacter = READS_PER_PAIR * (regex.length() + 1);
     this.budget = budget;
-    // The automaton is slow for a long pattern or a counted repetition, so Java gets longer.
-    this.firstReadsPerCharacter =
-        regex.contains("{")
-            ? MAX_READS_PER_CHARACTER
-            : Math.min(MAX_READS_PER_CHARACTER, FIRST_READS_PER_CHARACTER + 2L * regex.length());
   }
 
   /**
@@ -53,56 +45,61 @@ final class BoundedPattern implements RegularExpression {
    */
   @Override
   public boolean matches(String text) {
-    budget.read(READS_PER_MATCHER);
-    long length = text.length();
-    if (length < overflowLength) {
+    if (text.length() < overflowLength) {
       try {
-        return backtrack(
-            text, FIRST_READS + firstReadsPerCharacter * (length + pattern.pattern().length()));
-      } catch (TooManyReads e) {
+        return find(text, Form.FAST);
+      } catch (UnicodeSpace e) {
         // The text is matched again below.
       } catch (StackOverflowError e) {
         overflowLength = Math.max(text.length() / 10 * 9, MIN_OVERFLOW_LENGTH);
       }
     }
-    if (!automatonRequested) {
-      automaton = PatternParser.automaton(pattern.pattern());
-      automatonRequested = true;
+    return find(text, Form.GENERAL);
+  }
+
+  private boolean find(String text, Form form) {
+    long maxReads = Math.min(budget.readsLeft(), MAX_READS + readsPerCharacter * text.length());
+    CountingText counting = new CountingText(text, form, maxReads);
+    try {
+      return (form == Form.FAST ? fast : general).matcher(counting).find();
+    } finally {
+      budget.read(READS_PER_MATCHER + counting.reads);
     }
-    return automaton == null
-        ? backtrack(text, MAX_READS + MAX_READS_PER_CHARACTER * length)
-        : automaton.matches(new CountingText(text, Long.MAX_VALUE), budget);
   }
 
-  private boolean backtrack(String text, long maxReads) {
-    return pattern.matcher(new CountingText(text, maxReads)).find();
-  }
-
-  private static final class TooManyReads extends RuntimeException {
+  /** Signals that the fast form has read a character for which it may be wrong. */
+  private static final class UnicodeSpace extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    TooManyReads() {
-      super("The pattern takes too long", null, false, false);
+    UnicodeSpace() {
+      super(null, null, false, false);
     }
   }
 
   /** A text that counts its character reads. */
-  private final class CountingText implements CharSequence {
+  private static final class CountingText implements CharSequence {
     private final String text;
-    private long readsLeft;
+    private final Form form;
+    private final long maxReads;
+    private long reads;
 
-    CountingText(String text, long maxReads) {
+    CountingText(String text, Form form, long maxReads) {
       this.text = text;
-      this.readsLeft = maxReads;
+      this.form = form;
+      this.maxReads = maxReads;
     }
 
     @Override
     public char charAt(int index) {
-      if (--readsLeft < 0) {
-        throw new TooManyReads();
+      if (++reads > maxReads) {
+        // The library logs any other exception, with member names from the payload.
+        throw new SchemaException("The pattern takes too long");
       }
-      budget.read(1);
-      return text.charAt(index);
+      char c = text.charAt(index);
+      if (EcmaSyntax.isUnicodeSpace(c) && form == Form.FAST) {
+        throw new UnicodeSpace();
+      }
+      return c;
     }
 
     @Override
@@ -112,7 +109,6 @@ final class BoundedPattern implements RegularExpression {
 
     @Override
     public CharSequence subSequence(int from, int to) {
-      budget.read(to - from);
       return text.substring(from, to);
     }
 

@@ -1,5 +1,7 @@
 package com.babelqueue.connect.transforms;
 
+import com.networknt.schema.SchemaException;
+
 /**
  * Counts and limits the work of validating one value, so that no message can stall a task. A step
  * applies one keyword or property of a schema. Not thread-safe.
@@ -14,8 +16,11 @@ final class ValidationBudget {
   /** How many character reads or comparisons take about as long as one step. */
   private static final int READS_PER_STEP = 10;
 
-  /** Signals that the budget is used up. Its message describes the fault for a refused record. */
-  static final class Exceeded extends RuntimeException {
+  /**
+   * Signals that the budget is used up. Its message describes the fault for a refused record. The
+   * library would log another type of exception, with member names from the payload.
+   */
+  static final class Exceeded extends SchemaException {
     private static final long serialVersionUID = 1L;
 
     private Exceeded(long steps) {
@@ -44,6 +49,10 @@ final class ValidationBudget {
     if (reads > maxReads) {
       throw new Exceeded(maxReads / READS_PER_STEP);
     }
+  }
+
+  long readsLeft() {
+    return maxReads - reads;
   }
 
   /** Returns the steps taken since {@link #reset}. */
