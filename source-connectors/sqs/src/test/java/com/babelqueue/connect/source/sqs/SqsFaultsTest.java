@@ -78,7 +78,8 @@ class SqsFaultsTest {
     broker.send(failing, List.of("later"));
     try (LogCapture log = LogCapture.of("Queue " + failing + " cannot be read")) {
       open(queues);
-      runUntil(() -> !receiver.get().unreadable().isEmpty());
+      // Another thread first marks the queue, and then logs.
+      runUntil(() -> !log.lines().isEmpty());
       assertThat(receiver.get().unreadable()).containsOnlyKeys(failing);
       assertThat(log.lines()).hasSize(1);
     }
