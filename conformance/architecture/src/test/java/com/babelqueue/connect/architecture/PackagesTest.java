@@ -38,6 +38,7 @@ class PackagesTest {
           "com.rabbitmq.client.impl.CredentialsProvider",
           "com.rabbitmq.client.impl.CredentialsRefreshService",
           "com.rabbitmq.client.impl.DefaultExceptionHandler",
+          "org.apache.hc.client5.http.impl.routing.DefaultRoutePlanner",
           "org.apache.pulsar.common.api.EncryptionContext",
           "org.apache.pulsar.common.schema.SchemaInfo",
           "org.apache.pulsar.common.schema.SchemaType",
