@@ -3,12 +3,12 @@ package com.babelqueue.connect.sink.reinject;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.broker.kafka.GroupMembers;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.KafkaWriter;
 import com.babelqueue.connect.broker.kafka.PartitionIds;
 import com.babelqueue.connect.broker.kafka.TopicState;
-import com.babelqueue.connect.broker.rules.TopicReaders;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.EventHubsProxy;
@@ -174,9 +174,9 @@ class EventHubsTest {
           LIMIT,
           () -> task.poll(Duration.ofMillis(100)).isEmpty() && !task.assignment().isEmpty());
 
-      assertThat(TopicReaders.groupsOf(reader, "billing-2")).containsExactly("own");
-      assertThat(TopicReaders.groupsOf(reader, "billing")).isEmpty();
-      assertThat(TopicReaders.topicsOf(reader, "own")).containsExactly("orders");
+      assertThat(GroupMembers.groupsOf(reader, "billing-2")).containsExactly("own");
+      assertThat(GroupMembers.groupsOf(reader, "billing")).isEmpty();
+      assertThat(GroupMembers.topicsOf(reader, "own")).containsExactly("orders");
     }
   }
 
