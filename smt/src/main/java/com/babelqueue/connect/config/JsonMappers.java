@@ -83,8 +83,8 @@ public final class JsonMappers {
    * thrown, so that a timeout stays a timeout.
    */
   public static IOException responseFailure(JacksonException failure) {
-    return failure instanceof JacksonIOException wrapper
-        ? wrapper.getCause()
+    return failure instanceof JacksonIOException && failure.getCause() instanceof IOException cause
+        ? cause
         : new MalformedJsonException();
   }
 }
