@@ -43,8 +43,8 @@ import java.util.stream.Collectors;
  * <p>A component is written as {@code group:name:version} throughout.
  */
 final class PluginSbom {
-  /** Where the Pulsar connectors put a library in place of the one that the client has shaded. */
-  private static final String SHADED = "org/apache/pulsar/shade/";
+  /** The prefix of Netty's packages in a plugin jar. */
+  private static final String SHADED = "shaded/babelqueue/";
 
   /** The packages whose classes the SQS connectors move into a subpackage of their own. */
   private static final List<String> RELOCATED =
@@ -119,7 +119,7 @@ final class PluginSbom {
       }
     }
     if (name.startsWith(NETTY_NATIVE)) {
-      return name.replace("libnetty", "liborg_apache_pulsar_shade_netty");
+      return name.replace("libnetty", "libshaded_babelqueue_netty");
     }
     Matcher version = VERSION.matcher(name);
     return version.lookingAt()

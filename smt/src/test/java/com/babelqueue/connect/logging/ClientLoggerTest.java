@@ -31,7 +31,7 @@ class ClientLoggerTest {
             "DEBUG 1 of 2",
             "DEBUG plain {}",
             "TRACE frame \\u000a");
-    assertThat(CLIENT.isErrorEnabled()).as("to others").isFalse();
+    assertThat(CLIENT.isInfoEnabled()).as("to others").isFalse();
   }
 
   /** Pulsar's client acknowledges such a message, and tells nobody else. */
@@ -39,6 +39,7 @@ class ClientLoggerTest {
   void whatAClientThrowsAwayIsAWarning() {
     assertThat(LoggedText.of(() -> CLIENT.error("Discarding corrupted message at {}:{}", 7, 1)))
         .isEqualToIgnoringNewLines("WARN Discarding corrupted message at 7:1");
+    assertThat(CLIENT.isErrorEnabled()).as("which that client asks first").isTrue();
   }
 
   @Test

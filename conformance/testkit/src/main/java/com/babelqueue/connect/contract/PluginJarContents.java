@@ -44,7 +44,8 @@ public final class PluginJarContents {
           .doesNotHaveDuplicates()
           .noneMatch(name -> name.startsWith("org/slf4j/"))
           .noneMatch(name -> name.startsWith("org/apache/kafka/"))
-          // It would mix with the AWS SDK of a config provider in the same folder.
+          // These would mix with the Netty and AWS SDK of a config provider in the same folder.
+          .noneMatch(name -> name.matches("io/netty/.+\\.class|META-INF/native/libnetty.+"))
           .noneMatch(name -> name.matches("software/amazon/awssdk/(?!babelqueue/).+\\.class"))
           .noneMatch(
               name -> name.startsWith("com/babelqueue/connect/" + (isSink ? "source" : "sink")))

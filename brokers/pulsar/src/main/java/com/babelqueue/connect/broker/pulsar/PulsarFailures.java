@@ -3,6 +3,7 @@ package com.babelqueue.connect.broker.pulsar;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.Causes;
 import java.net.UnknownHostException;
+import java.nio.channels.ClosedChannelException;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,6 +26,8 @@ public final class PulsarFailures {
   private static final Pattern OAUTH2_REFUSAL =
       Pattern.compile(
           "\\((invalid_\\w+|unauthorized_client|unsupported_grant_type|access_denied)\\)$");
+
+  private static final Pattern CLOSED = Pattern.compile("Connection (already closed|reset)");
 
   private final PulsarSettings settings;
   private final String topicsKey;
@@ -70,18 +73,24 @@ public final class PulsarFailures {
       return BrokerException.outage(
           doing + ": the host name in " + PulsarSettings.SERVICE_URL + " is unknown", failure);
     }
-    // The client reports a failed TLS handshake only as "Connection already closed".
-    if (settings.proxyUrl() != null
-        && String.valueOf(failure).contains("Connection already closed")) {
+    if (settings.proxyUrl() != null && isClosedConnection(failure)) {
       return BrokerException.outage(
           doing
               + ": the connection through "
               + PulsarSettings.PROXY_URL
-              + " was closed; check the proxy's route, and that the broker's certificate is trusted",
+              + " was closed; check the proxy's route to the broker",
           failure);
     }
     String name = failure == null ? "" : " (" + failure.getClass().getSimpleName() + ")";
     return BrokerException.outage(doing + name, failure);
+  }
+
+  /** Whether the peer closed or reset a connection before it was ready. */
+  private static boolean isClosedConnection(@Nullable Throwable failure) {
+    return Causes.of(failure).stream()
+        .anyMatch(cause ->
+            cause instanceof ClosedChannelException
+                || CLOSED.matcher(String.valueOf(cause.getMessage())).find());
   }
 
   private Optional<BrokerException> judgeOne(

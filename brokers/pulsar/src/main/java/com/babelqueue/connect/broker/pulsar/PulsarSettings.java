@@ -6,7 +6,7 @@ import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.ProtocolCheck;
 import com.babelqueue.connect.broker.WireProtocol;
 import com.babelqueue.connect.broker.model.dialect.PulsarDialect;
-import com.babelqueue.connect.broker.pulsar.internal.SslEngines;
+import com.babelqueue.connect.broker.pulsar.internal.ConnectorTlsFactory;
 import com.babelqueue.connect.broker.tls.TlsClient;
 import com.babelqueue.connect.broker.tls.TlsSettings;
 import com.babelqueue.connect.broker.tls.TlsStore;
@@ -234,8 +234,8 @@ public final class PulsarSettings {
   }
 
   /**
-   * Tests the TLS handshake with the first host. On a failed handshake the client only says
-   * "Connection already closed", and retries for ever. This check is stricter than the client: the
+   * Tests the TLS handshake with the first host. The client would repeat a failed handshake until
+   * its timeout, or for ever once it has connected. This check is stricter than the client: the
    * certificate must match the host as written in the URL, whereas the client accepts the reverse
    * DNS name of an IP address.
    *
@@ -300,7 +300,7 @@ public final class PulsarSettings {
     TlsStore keyStore = tls.keyStore();
     builder.enableTlsHostnameVerification(tls.verifiesHostname());
     if (needsOwnContext()) {
-      SslEngines.install(builder, tls);
+      ConnectorTlsFactory.install(builder, tls);
       return;
     }
     if (trustStore.isPem()) {
@@ -332,7 +332,7 @@ public final class PulsarSettings {
       return null;
     }
     if (usesTlsPlugin() && AUTH_PARAMS.of(config) == null && tls.keyStore().isSet()) {
-      return SslEngines.authentication();
+      return ConnectorTlsFactory.authentication();
     }
     try {
       Password params = AUTH_PARAMS.of(config);

@@ -2,9 +2,11 @@ package com.babelqueue.connect.broker.pulsar;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.harness.FreePorts;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TempDirectory;
 import com.babelqueue.connect.harness.TlsListener;
@@ -14,6 +16,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -65,6 +69,36 @@ class PulsarOAuth2Test {
             TcpProxy.withTls(issuer.getAddress(), TlsMaterial.create(keys, TlsListener.FOR_ALL))) {
       assertThat(failureAt("https://127.0.0.1:" + front.port()))
           .hasMessageContainingAll("pulsar.auth.params", "certificate");
+    }
+  }
+
+  @Test
+  void theIdentityProviderKeepsItsOwnCertificatesBesideTheClustersText() throws Exception {
+    respond("/", 200, "{\"token_endpoint\":\"https://127.0.0.1/token\"}");
+    try (TempDirectory keys = TempDirectory.create("keys");
+        TempDirectory clusterKeys = TempDirectory.create("keys")) {
+      TlsMaterial material = TlsMaterial.create(keys, TlsListener.FOR_ALL);
+      Path cluster = TlsMaterial.create(clusterKeys, TlsListener.FOR_ALL).certificatePem();
+      try (TcpProxy front = TcpProxy.withTls(issuer.getAddress(), material)) {
+        PulsarSettings settings =
+            SettingsFixture.settings(
+                "pulsar.service.url",
+                "pulsar+ssl://127.0.0.1:" + FreePorts.next(),
+                "pulsar.ssl.truststore.certificates",
+                Files.readString(cluster),
+                "pulsar.auth.plugin",
+                "org.apache.pulsar.client.impl.auth.oauth2.AuthenticationOAuth2",
+                "pulsar.auth.params",
+                """
+                {"issuerUrl": "https://127.0.0.1:%d", "privateKey": "data:,", "trustCertsFilePath": "%s"}
+                """
+                    .formatted(
+                        front.port(), material.certificatePem().toString().replace('\\', '/')));
+
+        // A new client reads the provider's metadata.
+        assertThatCode(() -> settings.builder(settings.authentication()).build().close())
+            .doesNotThrowAnyException();
+      }
     }
   }
 

@@ -30,14 +30,26 @@ class PulsarProxyTest {
   }
 
   @Test
-  void namesTheProxyWhenACertificateIsRefused() throws Exception {
+  void namesTheTrustStoreWhenACertificateIsRefused() throws Exception {
     try (TempDirectory keys = TempDirectory.create("keys");
         ServerSocket broker = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
         TcpProxy proxy =
             TcpProxy.withTls(
                 (InetSocketAddress) broker.getLocalSocketAddress(),
                 TlsMaterial.create(keys, TlsListener.FOR_ALL))) {
-      assertThat(failureAt(proxy.port())).hasMessageContainingAll(PROXY, "certificate");
+      assertThat(failureAt(proxy.port()))
+          .hasMessageContainingAll("pulsar.ssl.truststore.location", "not trusted");
+    }
+  }
+
+  @Test
+  void namesAProxyThatHasNoRoute() throws Exception {
+    try (TcpProxy proxy = TcpProxy.to("127.0.0.1", FreePorts.next())) {
+      proxy.hangUp();
+      BrokerException failure = failureAt(proxy.port());
+
+      assertThat(failure).hasMessageContainingAll(PROXY, "route");
+      assertThat(failure.isRetriable()).isTrue();
     }
   }
 

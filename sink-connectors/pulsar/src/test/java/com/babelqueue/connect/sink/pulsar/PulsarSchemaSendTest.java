@@ -58,6 +58,24 @@ class PulsarSchemaSendTest extends SenderFixture {
     }
   }
 
+  /** The first message of a schema bypasses the batch, and the later ones join it. */
+  @ParameterizedTest
+  @ValueSource(strings = {"topic", "none"})
+  void smallBodiesAreCompressedAndReadable(String batching) throws Exception {
+    open(Map.of("pulsar.batching", batching, "pulsar.producer.compressionType", "LZ4"));
+    String schema = SchemaHeader.write(Schema.STRING.getSchemaInfo());
+    String body = "a".repeat(3_000);
+    List<String> bodies = List.of(body, "", body, "", body);
+
+    for (String each : bodies) {
+      deliver(raw(schema, each.getBytes(UTF_8)));
+    }
+
+    assertThat(broker.admin().stats(topic).path("bytesInCounter").asInt())
+        .isBetween(1, body.length());
+    assertThat(bodies(take(bodies.size()))).isEqualTo(bodies);
+  }
+
   @Test
   void aSchemaThatCannotBeUsedCostsOnlyItsOwnMessage() throws Exception {
     register(WITHOUT_QTY);

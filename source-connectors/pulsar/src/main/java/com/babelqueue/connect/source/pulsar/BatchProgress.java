@@ -12,8 +12,8 @@ import org.apache.pulsar.client.api.TopicMessageId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which messages of a partly settled producer batch are settled. By default a cluster tracks
- * only whole batches: releasing one message redelivers its whole batch.
+ * Tracks which messages of a partly settled producer batch are settled. By default a cluster before
+ * Pulsar 5 tracks only whole batches: releasing one message redelivers its whole batch.
  *
  * <p>A subscription reset must redeliver the whole batch, but the client is not told of resets. So
  * a batch's progress is dropped on either sign of a reset. One sign is a disconnect after the whole

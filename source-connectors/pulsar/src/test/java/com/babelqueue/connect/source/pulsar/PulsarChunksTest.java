@@ -221,7 +221,8 @@ class PulsarChunksTest extends ReceiverFixture {
             "~~~~ not what it claims",
             metadata -> {
               if (kind.equals("batch")) {
-                metadata.setNumMessagesInBatch(50);
+                // Pulsar 5 itself discards an entry with under four bytes for each message.
+                metadata.setNumMessagesInBatch(5);
               } else {
                 metadata.setCompression(CompressionType.valueOf(kind));
               }

@@ -235,9 +235,12 @@ class PulsarReceiverFlowTest extends ReceiverFixture {
       assertThat(receiver.accept(firstHalf ? first : last)).hasSize(200);
       proxy.delayAnswers(Duration.ZERO);
       if (firstHalf) {
-        List<Delivery> again = receive(200);
-        assertThat(bodies(again)).isEqualTo(numbers(1, 200));
-        assertThat(receiver.accept(again)).isEmpty();
+        // The broker has received the acknowledgement, and may have stored it.
+        if (!broker.admin().tracksMessagesInBatches()) {
+          List<Delivery> again = receive(200);
+          assertThat(bodies(again)).isEqualTo(numbers(1, 200));
+          assertThat(receiver.accept(again)).isEmpty();
+        }
         assertThat(receiver.accept(last)).isEmpty();
       }
       Await.until("the batch is acknowledged", LIMIT, () -> broker.unsettled(topic) == 0);

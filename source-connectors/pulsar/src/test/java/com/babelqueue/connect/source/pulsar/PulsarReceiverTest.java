@@ -79,7 +79,7 @@ class PulsarReceiverTest extends ReceiverFixture {
     assertThat(broker.unsettled(topic)).isZero();
   }
 
-  /** By default a cluster delivers the whole batch again for one message of it. */
+  /** By default Pulsar 4 delivers the whole batch again for one message of it. */
   @Test
   void ofAProducersBatchOnlyWhatWasHandedBackComesAgain() throws Exception {
     sendBatch(numbers(1, 10));

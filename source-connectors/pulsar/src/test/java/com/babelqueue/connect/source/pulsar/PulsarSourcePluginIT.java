@@ -10,7 +10,7 @@ class PulsarSourcePluginIT extends SourcePluginContract {
 
   PulsarSourcePluginIT() {
     super(
-        38,
+        41,
         "org/apache/pulsar/client/impl/PulsarClientImpl.class",
         "org/apache/pulsar/client/impl/auth/oauth2/AuthenticationOAuth2.class");
   }

@@ -50,7 +50,6 @@ class PulsarSourceSecurityIT extends TlsContract {
     assertArrives(withStores(HOST), 1);
   }
 
-  /** The plugin jar has another HTTP client than the one that Pulsar's client was built with. */
   @Test
   void topicsAreLookedUpOverHttp() throws Exception {
     broker.createQueue("http");

@@ -11,12 +11,15 @@ import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.MessageIdAdv;
 import org.apache.pulsar.client.impl.ChunkMessageIdImpl;
 import org.apache.pulsar.client.impl.ClientCnx;
+import org.apache.pulsar.client.impl.ConnectionPool;
 import org.apache.pulsar.client.impl.ConsumerBase;
 import org.apache.pulsar.client.impl.ConsumerImpl;
 import org.apache.pulsar.client.impl.MessageIdImpl;
 import org.apache.pulsar.client.impl.MessageImpl;
 import org.apache.pulsar.client.impl.MultiTopicsConsumerImpl;
+import org.apache.pulsar.client.impl.PulsarClientImpl;
 import org.apache.pulsar.common.util.collections.ConcurrentLongHashMap;
+import org.apache.pulsar.tls.PulsarTlsFactory;
 
 /**
  * Exposes functions of Pulsar's client that are not in its public API. It is written for the client
@@ -26,6 +29,7 @@ public final class ClientInternals {
 
   private final Field consumers;
   private final Method setQueueSize;
+  private final Method setTlsFactory;
   private final Field markDeletePosition;
 
   /**
@@ -36,12 +40,15 @@ public final class ClientInternals {
     try {
       consumers = ClientCnx.class.getDeclaredField("consumers");
       setQueueSize = ConsumerBase.class.getDeclaredMethod("setCurrentReceiverQueueSize", int.class);
+      setTlsFactory =
+          ConnectionPool.class.getDeclaredMethod("updateClientTlsFactory", PulsarTlsFactory.class);
       markDeletePosition =
           Class.forName(ConsumerImpl.class.getName() + "$GetLastMessageIdResponse")
               .getDeclaredField("markDeletePosition");
       markDeletePosition.setAccessible(true);
       consumers.setAccessible(true);
       setQueueSize.setAccessible(true);
+      setTlsFactory.setAccessible(true);
     } catch (ReflectiveOperationException e) {
       throw unsupported(e);
     }
@@ -63,6 +70,18 @@ public final class ClientInternals {
   void setQueueSize(Consumer<byte[]> consumer, int size) {
     try {
       setQueueSize.invoke(consumer, size);
+    } catch (ReflectiveOperationException e) {
+      throw unsupported(e);
+    }
+  }
+
+  /**
+   * Gives a client's TLS factory to its connection pool. A pool that was supplied to the client is
+   * older than that factory, and would have none.
+   */
+  void shareTlsFactory(PulsarClientImpl client) {
+    try {
+      setTlsFactory.invoke(client.getCnxPool(), client.getConfiguration().getTlsFactory());
     } catch (ReflectiveOperationException e) {
       throw unsupported(e);
     }

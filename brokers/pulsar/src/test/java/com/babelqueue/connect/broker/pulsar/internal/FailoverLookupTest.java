@@ -3,6 +3,7 @@ package com.babelqueue.connect.broker.pulsar.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.harness.FreePorts;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -30,6 +31,23 @@ class FailoverLookupTest {
     } finally {
       first.stop(0);
       second.stop(0);
+    }
+  }
+
+  /** Pulsar's client would fail one of the two requests. */
+  @Test
+  void noRequestFailsWhileAHostIsDown() throws Exception {
+    HttpServer up = listing("first");
+    String down = "http://127.0.0.1:" + FreePorts.next();
+    String both = down + "," + address(up);
+    try (PulsarClient client = ExistingTopicsClient.of(PulsarClient.builder().serviceUrl(both))) {
+      FailoverLookup.install(client, List.of(down, "http://" + address(up)));
+
+      for (int i = 0; i < 2; i++) {
+        assertThat(SourceClient.topicsOf(client, "public/default").get()).hasSize(1);
+      }
+    } finally {
+      up.stop(0);
     }
   }
 

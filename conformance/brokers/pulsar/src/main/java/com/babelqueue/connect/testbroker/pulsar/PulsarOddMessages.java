@@ -47,7 +47,9 @@ final class PulsarOddMessages {
     producer(
         "in parts", producer -> producer.enableChunking(true).chunkMaxMessageSize(CHUNK_BYTES));
     producer("alone in a batch", producer -> producer.enableBatching(true));
-    producer("compressed", producer -> producer.compressionType(CompressionType.ZSTD));
+    producer(
+        "compressed",
+        producer -> producer.compressionType(CompressionType.ZSTD).compressionMinMsgBodySize(0));
     producer(
         "encrypted",
         producer -> producer.addEncryptionKey("k").cryptoKeyReader(EncryptionKey.unknown()));

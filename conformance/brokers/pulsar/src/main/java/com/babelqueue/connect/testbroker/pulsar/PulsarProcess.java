@@ -27,8 +27,9 @@ import java.util.Optional;
  * private directory.
  */
 final class PulsarProcess {
-  /** Written by the build of the module {@code server}. */
-  private static final String CLASS_PATH = "/pulsar-server.classpath";
+  /** Written by the build of the module {@code server} or {@code server-4}. */
+  private static final String CLASS_PATH =
+      "/pulsar-" + System.getProperty(PulsarTestBroker.SERVER_PROPERTY, "server") + ".classpath";
 
   private static final String SETTINGS = "standalone.conf";
   private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
@@ -47,6 +48,11 @@ final class PulsarProcess {
             ownClasses(),
             List.of(read(CLASS_PATH).strip().split(File.pathSeparator, -1)));
     launch();
+  }
+
+  /** Returns the version of the broker that the build has fetched. */
+  static String version() {
+    return read(CLASS_PATH).replaceFirst("(?s).*pulsar-broker-(\\d[\\d.]*)\\.jar.*", "$1");
   }
 
   void kill() {

@@ -33,7 +33,7 @@ record PulsarServer(
     Optional<TlsEndpoint> tls,
     PulsarProcess process,
     Runnable stop) {
-  private static final String IMAGE = "apachepulsar/pulsar:4.0.7";
+  private static final String IMAGE = "apachepulsar/pulsar:" + PulsarProcess.version();
   private static final int IMAGE_PORT = 6650;
   private static final int IMAGE_WEB_PORT = 8080;
   private static final Duration ANSWER_LIMIT = Duration.ofMinutes(10);
