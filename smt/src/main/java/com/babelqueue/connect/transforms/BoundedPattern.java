@@ -25,6 +25,7 @@ final class BoundedPattern implements RegularExpression {
 
   private final Pattern fast;
   private final Pattern general;
+  private final boolean testsSpaces;
   private final long readsPerCharacter;
   private final ValidationBudget budget;
 
@@ -34,6 +35,7 @@ final class BoundedPattern implements RegularExpression {
   BoundedPattern(String regex, ValidationBudget budget) {
     this.fast = EcmaSyntax.compile(regex, Form.FAST);
     this.general = EcmaSyntax.compile(regex, Form.GENERAL);
+    this.testsSpaces = EcmaSyntax.testsSpaces(regex);
     this.readsPerCharacter = READS_PER_PAIR * (regex.length() + 1);
     this.budget = budget;
   }
@@ -77,7 +79,7 @@ final class BoundedPattern implements RegularExpression {
   }
 
   /** A text that counts its character reads. */
-  private static final class CountingText implements CharSequence {
+  private final class CountingText implements CharSequence {
     private final String text;
     private final Form form;
     private final long maxReads;
@@ -96,7 +98,7 @@ final class BoundedPattern implements RegularExpression {
         throw new SchemaException("The pattern takes too long");
       }
       char c = text.charAt(index);
-      if (EcmaSyntax.isUnicodeSpace(c) && form == Form.FAST) {
+      if (EcmaSyntax.isUnicodeSpace(c, testsSpaces) && form == Form.FAST) {
         throw new UnicodeSpace();
       }
       return c;

@@ -33,6 +33,7 @@ final class EcmaSyntax {
   /** A batched group is written three times, so nested ones must stop growing somewhere. */
   private static final int MAX_BATCHED_LENGTH = 100_000;
 
+  private static final Pattern ANY_CHARACTER = Pattern.compile("(?<!\\\\)\\[\\\\s\\\\S]");
   private static final Pattern ASSERTION = Pattern.compile("[$^]|\\\\[bB]");
   private static final Pattern LOOKAROUND = Pattern.compile("\\(\\?(<?)[=!]");
   private static final Pattern MODIFIERS = Pattern.compile("\\(\\?([ims]*)(?:-([ims]+))?:");
@@ -92,9 +93,15 @@ final class EcmaSyntax {
     }
   }
 
-  /** Whether Java's {@code .} or {@code \s} may differ from ECMA-262's for this character. */
-  static boolean isUnicodeSpace(char c) {
-    return c >= 0x85 && (c == 0x85 || c == 0xFEFF || Character.isSpaceChar(c));
+  /** Whether a pattern may tell spaces from other characters. */
+  static boolean testsSpaces(String regex) {
+    String rest = ANY_CHARACTER.matcher(regex).replaceAll("");
+    return rest.contains("\\s") || rest.contains("\\S");
+  }
+
+  /** Whether the fast form of a pattern may be wrong for this character. */
+  static boolean isUnicodeSpace(char c, boolean testsSpaces) {
+    return c >= 0x85 && (c == 0x85 || (testsSpaces && (c == 0xFEFF || Character.isSpaceChar(c))));
   }
 
   private String alternatives(Scope scope, boolean outermost) {

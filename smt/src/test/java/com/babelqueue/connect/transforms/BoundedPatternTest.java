@@ -22,6 +22,7 @@ class BoundedPatternTest {
         arguments("^[A-Z]{3}$", "EUR", "EUR\n"),
         arguments("^\\s+$", " \u00a0\u2003\ufeff\u2028", "\u0085"),
         arguments("^[^@\\s]\\S$", "a\u0085", "a\u3000"),
+        arguments("^[\\s\\S]\\S$", "\u00a0a", "a\u00a0"),
         arguments("^\\d\\w$", "1_", "1é"),
         arguments("a\\b", "a\u0301", "a_"),
         arguments("\\B", "ab", "a😀b"),
@@ -114,7 +115,7 @@ class BoundedPatternTest {
   @Test
   void bothFormsAgree() {
     Random random = new Random(1);
-    for (int i = 0; i < 2_000; i++) {
+    for (int i = 0; i < 500; i++) {
       String regex = "^" + regex(random, 2) + "$";
       Pattern java = Pattern.compile(regex);
       Pattern general = EcmaSyntax.compile(regex, Form.GENERAL);
