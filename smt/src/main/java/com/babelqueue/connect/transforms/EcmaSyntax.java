@@ -9,7 +9,8 @@ import java.util.regex.PatternSyntaxException;
 
 /**
  * Translates a regular expression of ECMA-262, with the flag {@code u}, into one of Java that finds
- * a match in the same texts. It refuses syntax that only Java knows. Used once, by one thread.
+ * a match in the same texts. It refuses syntax that only Java knows, except for the most common:
+ * flags at the start, {@code \A} and {@code \z}. Used once, by one thread.
  */
 final class EcmaSyntax {
   /** The two translations of a pattern. */
@@ -34,7 +35,8 @@ final class EcmaSyntax {
   private static final int MAX_BATCHED_LENGTH = 100_000;
 
   private static final Pattern ANY_CHARACTER = Pattern.compile("(?<!\\\\)\\[\\\\s\\\\S]");
-  private static final Pattern ASSERTION = Pattern.compile("[$^]|\\\\[bB]");
+  private static final Pattern ASSERTION = Pattern.compile("[$^]|\\\\[bBAz]");
+  private static final Pattern FLAGS = Pattern.compile("\\(\\?([ims]+)\\)");
   private static final Pattern LOOKAROUND = Pattern.compile("\\(\\?(<?)[=!]");
   private static final Pattern MODIFIERS = Pattern.compile("\\(\\?([ims]*)(?:-([ims]+))?:");
   private static final Pattern CAPTURE = Pattern.compile("\\((?:\\?<([\\p{L}\\w$]+)>|(?!\\?))");
@@ -82,7 +84,9 @@ final class EcmaSyntax {
    */
   static Pattern compile(String regex, Form form) {
     EcmaSyntax syntax = new EcmaSyntax(regex, form);
-    String java = syntax.alternatives(new Scope(false, false, false), true);
+    String flags = syntax.take(FLAGS) ? syntax.token.group(1) : "";
+    Scope scope = new Scope(flags.contains("m"), flags.contains("s"), false);
+    String java = (flags.contains("i") ? "(?iu)" : "") + syntax.alternatives(scope, true);
     syntax.require(syntax.position == regex.length(), "has a ) that closes no group");
     // Java searches and looks behind by whole code points only if a supplementary one follows.
     boolean seesHalfPairs = java.contains("(?<") || java.contains("(?!");
@@ -121,6 +125,7 @@ final class EcmaSyntax {
       return switch (token.group()) {
         case "^" -> scope.multiline ? "(?<!" + IN_LINE + ")" : "^";
         case "$" -> scope.multiline ? "(?!" + IN_LINE + ")" : "\\z";
+        case "\\A", "\\z" -> token.group();
         case "\\b" -> "(?:(?<=\\w)(?!\\w)|(?<!\\w)(?=\\w))";
         default -> "(?:(?<=\\w)(?=\\w)|(?<!\\w)(?!\\w))";
       };
@@ -198,7 +203,7 @@ final class EcmaSyntax {
       return scope.dotAll ? "[\\s\\S]" : form == Form.FAST ? "." : IN_LINE;
     }
     char next = regex.charAt(position);
-    require(next != '(', "has a group that ECMA-262 lacks; for (?i)abc write (?i:abc)");
+    require(next != '(', "has a group that ECMA-262 lacks; for a(?i)bc write a(?i:bc)");
     require(
         "*+?{".indexOf(next) < 0, "has a " + next + " with nothing to repeat; remove or escape it");
     require(

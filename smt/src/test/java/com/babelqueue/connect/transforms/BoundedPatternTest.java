@@ -41,6 +41,8 @@ class BoundedPatternTest {
         arguments("^(b){0,2}b*\\1a$", "ba", "aa"),
         arguments("^(?i:é(?-i:b))c$", "Ébc", "ÉBc"),
         arguments("^(?s:.).$", "\na", "\n\n"),
+        arguments("(?is)^x$|^a.b$", "A\nB", "A\n\nB"),
+        arguments("(?m)\\Aa$\\n^b\\z", "a\nb", "a\nb\n"),
         arguments("(?m:^a$)", "b\ra\u2028", "ba"),
         arguments("a{2,}b", "caaab", "cab"));
   }
@@ -56,11 +58,10 @@ class BoundedPatternTest {
   @CsvSource(
       delimiter = ';',
       value = {
-        "(?i)abc; write (?i:abc)",
+        "a(?i)bc; write a(?i:bc)",
         "(?>a); a group that ECMA-262 lacks",
         "a*+; nothing to repeat",
-        "\\Aa; has \\A",
-        "a\\z; has \\z",
+        "a\\Z; has \\Z",
         "\\Qa\\E; has \\Q",
         "[\\h]; has \\h",
         "\\x{41}; has \\x",
