@@ -1,12 +1,13 @@
 package com.babelqueue.connect.compatibility;
 
-import java.io.DataInputStream;
 import java.io.IOException;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.constantpool.PoolEntry;
+import java.lang.classfile.constantpool.StringEntry;
 import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -15,10 +16,6 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.jar.JarEntry;
-import java.util.jar.JarFile;
-import javassist.bytecode.ClassFile;
-import javassist.bytecode.ConstPool;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.connect.connector.Connector;
@@ -29,8 +26,6 @@ import org.apache.kafka.connect.transforms.predicates.Predicate;
 
 /** The names by which users' configurations, consumers and dashboards refer to a plugin jar. */
 final class PluginNames {
-  private static final String OURS = "com/babelqueue/";
-
   /** What the compiler puts into a concatenation's constant in place of a variable. */
   private static final char VARIABLE = '\u0001';
 
@@ -45,15 +40,10 @@ final class PluginNames {
     names.declared.add(
         "jar " + jar.getFileName().toString().replaceFirst("-\\d.*-plugin", "-<version>-plugin"));
     try (URLClassLoader loader =
-            new URLClassLoader(new URL[] {jar.toUri().toURL()}, new WorkerClasses());
-        JarFile file = new JarFile(jar.toFile())) {
+        new URLClassLoader(new URL[] {jar.toUri().toURL()}, new WorkerClasses())) {
       names.addPlugins(loader);
-      for (JarEntry entry : Collections.list(file.entries())) {
-        if (entry.getName().startsWith(OURS) && entry.getName().endsWith(".class")) {
-          try (DataInputStream in = new DataInputStream(file.getInputStream(entry))) {
-            names.addClass(new ClassFile(in), loader);
-          }
-        }
+      for (ClassModel type : Jars.classes(jar, Jars::isOurs)) {
+        names.addClass(type, loader);
       }
     }
     return names;
@@ -120,15 +110,15 @@ final class PluginNames {
     return value instanceof String ? "\"" + value + "\"" : String.valueOf(value);
   }
 
-  private void addClass(ClassFile type, ClassLoader loader) throws ClassNotFoundException {
-    ConstPool pool = type.getConstPool();
-    for (int index = 1; index < pool.getSize(); index++) {
-      if (pool.getTag(index) == ConstPool.CONST_String) {
-        constants.add(pool.getStringInfo(index).replace(VARIABLE, '*'));
+  private void addClass(ClassModel type, ClassLoader loader) throws ClassNotFoundException {
+    for (PoolEntry entry : type.constantPool()) {
+      if (entry instanceof StringEntry text) {
+        constants.add(text.stringValue().replace(VARIABLE, '*'));
       }
     }
-    if (type.getName().endsWith("MXBean")) {
-      Class<?> bean = loader.loadClass(type.getName());
+    String name = type.thisClass().asInternalName().replace('/', '.');
+    if (name.endsWith("MXBean")) {
+      Class<?> bean = loader.loadClass(name);
       for (Method getter : bean.getMethods()) {
         declared.add(
             String.join(
