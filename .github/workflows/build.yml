@@ -23,6 +23,7 @@ jobs:
           persist-credentials: false
           # The upgrade test builds the last release from its commit.
           fetch-depth: 0
+      - uses: ./.github/actions/languages
       - uses: ./.github/actions/cache
       - name: Run the gate
         # Below the job's limit, so that the logs of a run that hangs are kept too.
@@ -34,7 +35,7 @@ jobs:
           name: logs
       - name: Keep the files that were tested, for the release
         if: github.ref_type == 'tag'
-        uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: release
           path: conformance/release/target/release
@@ -46,7 +47,7 @@ jobs:
       matrix:
         include:
           - {os: windows-2025, jdk: JAVA_HOME_25_X64, launcher: babelqueue-connect.cmd}
-          - {os: macos-15, jdk: JAVA_HOME_25_arm64, launcher: babelqueue-connect}
+          - {os: macos-26, jdk: JAVA_HOME_25_arm64, launcher: babelqueue-connect}
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     defaults:
@@ -92,6 +93,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - uses: ./.github/actions/languages
       - uses: ./.github/actions/cache
       - name: Run the suite
         timeout-minutes: 40

@@ -19,5 +19,6 @@ jobs:
       contents: write
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: ./.github/actions/languages
       - name: Build and publish the site
         run: .ci/site gh-deploy --force --no-history

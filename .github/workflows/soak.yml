@@ -17,6 +17,7 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 0
+      - uses: ./.github/actions/languages
       - uses: ./.github/actions/cache
       - name: Run all tests in their long form, with a new seed
         timeout-minutes: 330
