@@ -35,7 +35,7 @@ record RedisServer(
     Optional<Runnable> startAgain,
     Runnable kill) {
   static final String LOOPBACK = "127.0.0.1";
-  private static final String IMAGE = "redis:8.2.2";
+  private static final String IMAGE = "redis:8.8.6";
   private static final int IMAGE_PORT = 6379;
   private static final Duration ANSWER_LIMIT = Duration.ofMinutes(5);
   private static final Pattern VERSION = Pattern.compile("(redis|valkey)_version:(\\S+)");
