@@ -34,7 +34,7 @@ class CallPoolTest {
 
   @Test
   void aCancelledCallMakesRoomAndDoesNotInterruptTheNext() throws Exception {
-    Future<?> unused = unanswered();
+    var _ = unanswered();
     Future<?> cancelled = unanswered();
     Future<Boolean> next = pool.submit(Thread::interrupted);
 
@@ -45,8 +45,8 @@ class CallPoolTest {
 
   @Test
   void whatIsBeyondTheBoundWaitsAndIsDroppedAtTheEnd() throws Exception {
-    Future<?> unused = unanswered();
-    unused = unanswered();
+    var _ = unanswered();
+    var _ = unanswered();
     pool.execute(() -> {});
 
     assertThat(pool.shutdownNow()).hasSize(1);

@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -296,7 +295,7 @@ public abstract class SinkOnceContract extends SinkTest {
   private static void send(KafkaProducer<byte[], byte[]> producer, int from, int to) {
     for (ProducerRecord<byte[], byte[]> record : Stage.numbered("aborted", from, to)) {
       // A failed one fails its transaction.
-      Future<?> unused = producer.send(record);
+      var _ = producer.send(record);
     }
     producer.flush();
   }

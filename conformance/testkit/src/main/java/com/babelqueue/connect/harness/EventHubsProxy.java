@@ -132,14 +132,15 @@ public final class EventHubsProxy implements AutoCloseable {
   private ByteBuffer response(ByteBuffer frame, RequestHeader request) {
     ApiMessage body = AbstractResponse.parseResponse(frame.duplicate(), request).data();
     int port = listener.getLocalPort();
-    if (body instanceof ApiVersionsResponseData versions) {
-      body = lowered(versions);
-    } else if (body instanceof MetadataResponseData metadata) {
-      metadata.brokers().forEach(broker -> broker.setPort(port));
-    } else if (body instanceof FindCoordinatorResponseData found) {
-      found.coordinators().forEach(coordinator -> coordinator.setPort(port));
-    } else {
-      return frame;
+    switch (body) {
+      case ApiVersionsResponseData versions -> body = lowered(versions);
+      case MetadataResponseData metadata ->
+          metadata.brokers().forEach(broker -> broker.setPort(port));
+      case FindCoordinatorResponseData found ->
+          found.coordinators().forEach(coordinator -> coordinator.setPort(port));
+      default -> {
+        return frame;
+      }
     }
     ResponseHeader header = request.toResponseHeader();
     return RequestUtils.serialize(

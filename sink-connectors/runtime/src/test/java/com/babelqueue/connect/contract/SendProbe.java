@@ -93,7 +93,7 @@ public final class SendProbe implements Send {
 
   /** Runs something at the very moment of the outcome, on the thread that reports it. */
   public void whenDone(Runnable action) {
-    CompletableFuture<Void> unused = outcome.thenRun(action);
+    var _ = outcome.thenRun(action);
   }
 
   /** Whether an outcome has been reported. */

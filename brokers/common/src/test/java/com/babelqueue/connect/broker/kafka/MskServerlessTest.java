@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -140,7 +139,7 @@ class MskServerlessTest {
       // The refusal waits for this lock, so that all three batches are in flight by then.
       synchronized (Refusals.REFUSED) {
         for (String key : List.of("first", "second", "third")) {
-          Future<?> unused = producer.send(new ProducerRecord<>(topic, key, "x".repeat(20_000)));
+          var _ = producer.send(new ProducerRecord<>(topic, key, "x".repeat(20_000)));
         }
         Await.until(
             "the batches are sent",

@@ -275,7 +275,7 @@ class RetentionWatchTest {
   private void write(int count) {
     try (KafkaProducer<byte[], byte[]> producer = producer("acks", "all")) {
       for (int i = 0; i < count; i++) {
-        var unused = producer.send(record());
+        var _ = producer.send(record());
       }
     }
   }

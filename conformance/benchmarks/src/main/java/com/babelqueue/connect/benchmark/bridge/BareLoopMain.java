@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -142,7 +141,7 @@ public final class BareLoopMain {
   /** A record that Kafka refuses ends this JVM. */
   private BareTopic topic(Producer<byte[], byte[]> producer, String name) {
     return (body, acknowledged) -> {
-      Future<?> unused =
+      var _ =
           producer.send(
               new ProducerRecord<>(name, null, null, null, body, headers),
               (metadata, failure) -> {

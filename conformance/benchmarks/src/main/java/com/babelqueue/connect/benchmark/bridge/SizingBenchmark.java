@@ -111,7 +111,7 @@ final class SizingBenchmark {
   /** To each pair in turn. */
   private void send(Producer<byte[], byte[]> producer, int pairs) {
     int number = sent.getAndIncrement();
-    Future<?> unused =
+    var _ =
         producer.send(
             new ProducerRecord<>(
                 pair(number % pairs), Load.ORDERS.body().apply(number).getBytes(UTF_8)));

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
-import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -115,7 +114,7 @@ record TimedPaths(
             new ByteArraySerializer())) {
       for (int sent = 0; sent < total; ) {
         for (byte[] body : path.poll()) {
-          Future<?> unused = producer.send(new ProducerRecord<>(topic, body));
+          var _ = producer.send(new ProducerRecord<>(topic, body));
           sent++;
         }
       }

@@ -21,7 +21,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -78,7 +77,7 @@ final class AzureFront implements AutoCloseable {
 
   /** Each piece of work ends with the exception of a closed socket. */
   private void inBackground(Callable<?> work) {
-    Future<?> unused = threads.submit(work);
+    var _ = threads.submit(work);
   }
 
   private Void accept(ServerSocket server, boolean withTls) throws IOException {

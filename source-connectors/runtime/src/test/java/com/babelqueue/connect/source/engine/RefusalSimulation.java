@@ -247,7 +247,7 @@ final class RefusalSimulation {
         record.newRecord(
             topic, null, null, null, record.valueSchema(), record.value(), 0L, List.of());
     if (!filtered.test(attempt) && routed.headers() != null && !converterRefuses.test(attempt)) {
-      Long unused = routed.timestamp();
+      var _ = routed.timestamp();
       producer
           .computeIfAbsent(
               topic + Math.floorMod(message.key.hashCode(), partitions),

@@ -58,7 +58,7 @@ class PullCreditTest {
   void queuesShareWhatIsGrantedInTurn() throws Exception {
     BlockingQueue<String> grants = new LinkedBlockingQueue<>();
     for (String queue : List.of("a", "b", "c")) {
-      CompletableFuture<Void> unused = thread(() -> grants.add(queue + credit.acquire(100)));
+      var _ = thread(() -> grants.add(queue + credit.acquire(100)));
     }
     awaitWaiting(3);
 

@@ -110,7 +110,7 @@ public final class PulsarLoops implements BareLoops {
   }
 
   private static void report(CompletableFuture<?> answer, Runnable done) {
-    CompletableFuture<?> unused =
+    var _ =
         answer.whenComplete((result, failure) -> {
           if (failure != null) {
             BareLoops.fail(failure);

@@ -155,49 +155,47 @@ final class ServiceBusOrdinaryClient implements OrdinaryClient {
   }
 
   private static Object amqp(Object value) {
-    if (value instanceof Labeled labeled) {
-      String text = labeled.value().toString();
-      return switch (labeled.label()) {
-        case "ubyte" -> UnsignedByte.valueOf(text);
-        case "ushort" -> UnsignedShort.valueOf(text);
-        case "uint" -> UnsignedInteger.valueOf(text);
-        case "ulong" -> UnsignedLong.valueOf(text);
-        case "symbol" -> Symbol.valueOf(text);
-        default -> text.charAt(0);
-      };
-    } else if (value instanceof BigDecimal decimal) {
-      return new Decimal128(
-          ((long) EXPONENT_BIAS - decimal.scale()) << EXPONENT_SHIFT,
-          decimal.unscaledValue().longValueExact());
-    } else if (value instanceof Map<?, ?> map) {
-      return table(map, ServiceBusOrdinaryClient::amqp);
-    } else if (value instanceof Instant time) {
-      return Date.from(time);
-    }
-    return value instanceof byte[] bytes ? new Binary(bytes) : value;
+    return switch (value) {
+      case Labeled labeled -> {
+        String text = labeled.value().toString();
+        yield switch (labeled.label()) {
+          case "ubyte" -> UnsignedByte.valueOf(text);
+          case "ushort" -> UnsignedShort.valueOf(text);
+          case "uint" -> UnsignedInteger.valueOf(text);
+          case "ulong" -> UnsignedLong.valueOf(text);
+          case "symbol" -> Symbol.valueOf(text);
+          default -> text.charAt(0);
+        };
+      }
+      case BigDecimal decimal ->
+          new Decimal128(
+              ((long) EXPONENT_BIAS - decimal.scale()) << EXPONENT_SHIFT,
+              decimal.unscaledValue().longValueExact());
+      case Map<?, ?> map -> table(map, ServiceBusOrdinaryClient::amqp);
+      case Instant time -> Date.from(time);
+      case byte[] bytes -> new Binary(bytes);
+      case null, default -> value;
+    };
   }
 
   private static Object plain(Object value) {
-    if (value instanceof UnsignedByte number) {
-      return new Labeled("ubyte", number.intValue());
-    } else if (value instanceof UnsignedShort number) {
-      return new Labeled("ushort", number.intValue());
-    } else if (value instanceof UnsignedInteger number) {
-      return new Labeled("uint", number.longValue());
-    } else if (value instanceof UnsignedLong number) {
-      return new Labeled("ulong", new BigInteger(number.toString()));
-    } else if (value instanceof Symbol || value instanceof Character) {
-      return new Labeled(value instanceof Symbol ? "symbol" : "char", value.toString());
-    } else if (value instanceof Decimal128 decimal) {
-      return BigDecimal.valueOf(
-          decimal.getLeastSignificantBits(),
-          EXPONENT_BIAS - (int) (decimal.getMostSignificantBits() >>> EXPONENT_SHIFT));
-    } else if (value instanceof Map<?, ?> map) {
-      return table(map, ServiceBusOrdinaryClient::plain);
-    } else if (value instanceof Binary bytes) {
-      return Arrays.copyOfRange(
-          bytes.getArray(), bytes.getArrayOffset(), bytes.getArrayOffset() + bytes.getLength());
-    }
-    return value instanceof Date time ? time.toInstant() : value;
+    return switch (value) {
+      case UnsignedByte number -> new Labeled("ubyte", number.intValue());
+      case UnsignedShort number -> new Labeled("ushort", number.intValue());
+      case UnsignedInteger number -> new Labeled("uint", number.longValue());
+      case UnsignedLong number -> new Labeled("ulong", new BigInteger(number.toString()));
+      case Symbol symbol -> new Labeled("symbol", symbol.toString());
+      case Character character -> new Labeled("char", character.toString());
+      case Decimal128 decimal ->
+          BigDecimal.valueOf(
+              decimal.getLeastSignificantBits(),
+              EXPONENT_BIAS - (int) (decimal.getMostSignificantBits() >>> EXPONENT_SHIFT));
+      case Map<?, ?> map -> table(map, ServiceBusOrdinaryClient::plain);
+      case Binary bytes ->
+          Arrays.copyOfRange(
+              bytes.getArray(), bytes.getArrayOffset(), bytes.getArrayOffset() + bytes.getLength());
+      case Date time -> time.toInstant();
+      case null, default -> value;
+    };
   }
 }
