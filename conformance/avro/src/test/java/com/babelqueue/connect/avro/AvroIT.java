@@ -447,9 +447,10 @@ class AvroIT {
             .header("Content-Type", "application/x-amz-json-1.1")
             .POST(HttpRequest.BodyPublishers.ofString("{\"RegistryName\":\"default-registry\"}"))
             .build();
-    assertThat(
-            HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString()).body())
-        .contains("RegistryArn");
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      assertThat(http.send(request, HttpResponse.BodyHandlers.ofString()).body())
+          .contains("RegistryArn");
+    }
   }
 
   /** With the manifest that connect-plugin-path.sh sync-manifests would add. */

@@ -42,11 +42,11 @@ final class WrongServer implements AutoCloseable {
   }
 
   WrongServer(String kind) throws IOException {
-    daemon(() -> {
+    Thread.startVirtualThread(() -> {
       try {
         while (true) {
           Socket client = server.accept();
-          daemon(() -> serve(client, kind));
+          Thread.startVirtualThread(() -> serve(client, kind));
         }
       } catch (IOException e) {
         // The test is over.
@@ -74,12 +74,6 @@ final class WrongServer implements AutoCloseable {
     } catch (IOException e) {
       // The client has hung up.
     }
-  }
-
-  private static void daemon(Runnable work) {
-    Thread thread = new Thread(work, "wrong-server");
-    thread.setDaemon(true);
-    thread.start();
   }
 
   @Override

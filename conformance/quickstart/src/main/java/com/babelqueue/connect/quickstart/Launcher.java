@@ -90,15 +90,13 @@ public final class Launcher {
     ProcessHandle.current()
         .parent()
         .ifPresent(mvn -> {
-          Thread thread =
-              new Thread(
-                  () -> {
-                    mvn.onExit().join();
-                    System.exit(1);
-                  },
-                  "end of mvn");
-          thread.setDaemon(true);
-          thread.start();
+          Thread.ofPlatform()
+              .daemon()
+              .name("end of mvn")
+              .start(() -> {
+                mvn.onExit().join();
+                System.exit(1);
+              });
         });
   }
 

@@ -95,15 +95,13 @@ public final class Quickstart {
   }
 
   private static void inBackground(String name, Runnable wait, StopSignal stop) {
-    Thread thread =
-        new Thread(
-            () -> {
-              wait.run();
-              stop.raise();
-            },
-            name);
-    thread.setDaemon(true);
-    thread.start();
+    Thread.ofPlatform()
+        .daemon()
+        .name(name)
+        .start(() -> {
+          wait.run();
+          stop.raise();
+        });
   }
 
   private static void readToEnd() {

@@ -40,9 +40,7 @@ final class SceneProcess implements AutoCloseable {
     this.broker = broker;
     this.process = process;
     this.talk = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
-    Thread reader = new Thread(this::read, "lines of " + broker);
-    reader.setDaemon(true);
-    reader.start();
+    Thread.ofPlatform().daemon().name("lines of " + broker).start(this::read);
   }
 
   /**

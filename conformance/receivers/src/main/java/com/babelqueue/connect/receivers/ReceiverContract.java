@@ -22,7 +22,6 @@ import com.babelqueue.connect.source.SourceConfig;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -186,8 +185,7 @@ public abstract class ReceiverContract {
     assertThat(receiver.accept(accepted)).isEmpty();
 
     open.addAll(receiver.drain(LIMIT));
-    Collections.reverse(open);
-    assertThat(receiver.release(open)).isEmpty();
+    assertThat(receiver.release(open.reversed())).isEmpty();
     receiver.close();
 
     List<String> rest = new ArrayList<>(numbers(0, 12));
@@ -429,8 +427,7 @@ public abstract class ReceiverContract {
       assertThat(receiver.accept(unsettled)).isEmpty();
     }
     if (!switched) {
-      List<Delivery> late = new ArrayList<>(receiver.drain(LIMIT));
-      Collections.reverse(late);
+      List<Delivery> late = receiver.drain(LIMIT).reversed();
       receiver.release(late);
       receiver.close();
       receiver.read(next);

@@ -42,15 +42,13 @@ final class ConnectWorkerMain {
 
   /** Bounds the orderly stop, which waits long for a Kafka that went away with the parent. */
   private static void haltAfter(Duration limit) {
-    Thread watchdog =
-        new Thread(
-            () -> {
-              LockSupport.parkNanos(limit.toNanos());
-              Runtime.getRuntime().halt(1);
-            },
-            "halt after " + limit);
-    watchdog.setDaemon(true);
-    watchdog.start();
+    Thread.ofPlatform()
+        .daemon()
+        .name("halt after " + limit)
+        .start(() -> {
+          LockSupport.parkNanos(limit.toNanos());
+          Runtime.getRuntime().halt(1);
+        });
   }
 
   private static void awaitEndOfInput(InputStream in) throws IOException {

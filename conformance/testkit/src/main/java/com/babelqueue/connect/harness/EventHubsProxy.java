@@ -69,7 +69,7 @@ public final class EventHubsProxy implements AutoCloseable {
   public static EventHubsProxy to(KafkaServer kafka) {
     try {
       EventHubsProxy proxy = new EventHubsProxy(kafka);
-      daemon(proxy::accept);
+      Thread.startVirtualThread(proxy::accept);
       return proxy;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -94,8 +94,8 @@ public final class EventHubsProxy implements AutoCloseable {
         Socket kafka = new Socket(InetAddress.getLoopbackAddress(), kafkaPort);
         sockets.add(kafka);
         Map<Integer, RequestHeader> open = new ConcurrentHashMap<>();
-        daemon(() -> forward(client, kafka, frame -> request(frame, open)));
-        daemon(
+        Thread.startVirtualThread(() -> forward(client, kafka, frame -> request(frame, open)));
+        Thread.startVirtualThread(
             () -> forward(kafka, client, frame -> response(frame, open.remove(frame.getInt(0)))));
       } catch (IOException e) {
         sockets.resetAll();
@@ -158,12 +158,6 @@ public final class EventHubsProxy implements AutoCloseable {
       }
     }
     return offered;
-  }
-
-  private static void daemon(Runnable loop) {
-    Thread thread = new Thread(loop, "event hubs proxy");
-    thread.setDaemon(true);
-    thread.start();
   }
 
   @Override

@@ -37,9 +37,7 @@ final class LateInput {
   LateInput(InputStream near, Supplier<Duration> delay, String name) {
     this.near = near;
     this.delay = delay;
-    Thread listener = new Thread(this::listen, name);
-    listener.setDaemon(true);
-    listener.start();
+    Thread.ofPlatform().daemon().name(name).start(this::listen);
   }
 
   private void listen() {

@@ -408,9 +408,6 @@ public final class TcpProxy implements AutoCloseable {
   }
 
   private static Thread daemon(String name, Runnable loop) {
-    Thread thread = new Thread(loop, name);
-    thread.setDaemon(true);
-    thread.start();
-    return thread;
+    return Thread.ofPlatform().daemon().name(name).start(loop);
   }
 }

@@ -24,9 +24,7 @@ class TcpProxyTest {
   @BeforeEach
   void start() throws IOException {
     echo = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
-    Thread server = new Thread(this::serve, "echo");
-    server.setDaemon(true);
-    server.start();
+    Thread.startVirtualThread(this::serve);
     proxy = TcpProxy.to("127.0.0.1", echo.getLocalPort());
   }
 
@@ -158,9 +156,7 @@ class TcpProxyTest {
     while (!echo.isClosed()) {
       try {
         Socket peer = echo.accept();
-        Thread thread = new Thread(() -> echo(peer), "echo connection");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.startVirtualThread(() -> echo(peer));
       } catch (IOException e) {
         return; // the test is over
       }

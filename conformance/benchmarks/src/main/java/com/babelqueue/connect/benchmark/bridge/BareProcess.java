@@ -38,9 +38,7 @@ final class BareProcess implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException("the bare loop could not be started", e);
     }
-    Thread reader = new Thread(this::read, "answers of the bare loop");
-    reader.setDaemon(true);
-    reader.start();
+    Thread.ofPlatform().daemon().name("answers of the bare loop").start(this::read);
   }
 
   private void read() {

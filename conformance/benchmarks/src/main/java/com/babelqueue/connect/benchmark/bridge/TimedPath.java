@@ -50,9 +50,7 @@ final class TimedPath implements AutoCloseable {
   /** Runs the sender, the receiver or what is between them, which ends with the last message. */
   void start(String name, Callable<?> work) {
     FutureTask<?> task = new FutureTask<>(work);
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    thread.start();
+    Thread.ofPlatform().daemon().name(name).start(task);
     threads.add(task);
   }
 

@@ -44,7 +44,7 @@ final class AzureFront implements AutoCloseable {
   /** The heads of the requests that came over TLS. */
   final List<String> requests = new CopyOnWriteArrayList<>();
 
-  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final ServerSocket secured = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final ServerSocket plain = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final ServiceBusEmulator emulator;

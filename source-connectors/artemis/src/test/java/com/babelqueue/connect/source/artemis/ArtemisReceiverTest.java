@@ -49,8 +49,7 @@ class ArtemisReceiverTest extends ReceiverFixture {
     open(Map.of());
     List<Delivery> received = receive(6);
     receiver.accept(received.subList(0, 2));
-    List<Delivery> newestFirst = new ArrayList<>(received.subList(2, 6));
-    Collections.reverse(newestFirst);
+    List<Delivery> newestFirst = received.subList(2, 6).reversed();
 
     assertThat(receiver.drain(LIMIT)).isEmpty();
     assertThat(receiver.release(newestFirst)).isEmpty();

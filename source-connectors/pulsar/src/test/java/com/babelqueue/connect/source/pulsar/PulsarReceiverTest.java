@@ -10,8 +10,6 @@ import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.source.Delivery;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -307,8 +305,6 @@ class PulsarReceiverTest extends ReceiverFixture {
   }
 
   private static List<Delivery> newestFirst(List<Delivery> deliveries) {
-    List<Delivery> reversed = new ArrayList<>(deliveries);
-    Collections.reverse(reversed);
-    return reversed;
+    return List.copyOf(deliveries).reversed();
   }
 }

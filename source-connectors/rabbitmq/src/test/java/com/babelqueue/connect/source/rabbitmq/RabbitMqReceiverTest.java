@@ -11,7 +11,6 @@ import com.babelqueue.connect.source.NamedQueues;
 import com.rabbitmq.client.AMQP;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -108,8 +107,7 @@ class RabbitMqReceiverTest extends ReceiverFixture {
     List<Delivery> open = new ArrayList<>(received);
     assertThat(receiver.drain(WAIT)).isEmpty();
     open.removeAll(List.of(received.get(0), received.get(3)));
-    Collections.reverse(open);
-    receiver.release(open);
+    receiver.release(open.reversed());
     receiver.close();
 
     List<String> expected = new ArrayList<>(numbers(1, 20));

@@ -42,9 +42,7 @@ class LeftPushTest {
 
   /** In the order in which RPOP would take them. */
   private static List<String> waiting(RedisTestBroker server) {
-    List<String> waiting = new ArrayList<>(server.list(QUEUE));
-    Collections.reverse(waiting);
-    return waiting;
+    return server.list(QUEUE).reversed();
   }
 
   @Test

@@ -15,7 +15,6 @@ import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -150,9 +149,7 @@ final class OpenReceiver implements AutoCloseable {
   }
 
   static List<Delivery> newestFirst(List<Delivery> deliveries) {
-    List<Delivery> reversed = new ArrayList<>(deliveries);
-    Collections.reverse(reversed);
-    return reversed;
+    return List.copyOf(deliveries).reversed();
   }
 
   @Override

@@ -7,8 +7,6 @@ import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.TestEnvelopes;
 import com.babelqueue.connect.source.TestTicker;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -122,8 +120,7 @@ class SourceEngineTest {
     walk.engine.shutDown();
 
     assertThat(walk.broker.settled).isEqualTo(bodies.subList(0, 2));
-    List<String> newestFirst = new ArrayList<>(bodies.subList(2, 6));
-    Collections.reverse(newestFirst);
+    List<String> newestFirst = bodies.subList(2, 6).reversed();
     assertThat(walk.broker.released).isEqualTo(newestFirst);
     assertThat(walk.broker.readyBodies()).isEqualTo(bodies.subList(2, 6));
     assertThat(walk.broker.closes).isEqualTo(1);

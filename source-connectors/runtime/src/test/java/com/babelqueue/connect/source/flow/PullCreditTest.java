@@ -159,12 +159,7 @@ class PullCreditTest {
 
   private static CompletableFuture<Void> thread(Waiting work) {
     return CompletableFuture.runAsync(
-        () -> quietly(work),
-        task -> {
-          Thread thread = new Thread(task, "pull");
-          thread.setDaemon(true);
-          thread.start();
-        });
+        () -> quietly(work), task -> Thread.ofPlatform().daemon().name("pull").start(task));
   }
 
   private static void quietly(Waiting work) {

@@ -25,7 +25,6 @@ import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
@@ -282,8 +281,7 @@ class ServiceBusReceiverTest {
       open.addAll(receiver.get().drain(Duration.ofSeconds(5)));
       assertThat(open).hasSize(210);
 
-      Collections.reverse(open);
-      assertThat(receiver.get().release(open)).isEmpty();
+      assertThat(receiver.get().release(open.reversed())).isEmpty();
 
       assertThat(emulator.ready("drained")).isEqualTo(400);
     }

@@ -18,7 +18,6 @@ import com.babelqueue.connect.testbroker.sqs.MessageAttributes;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -237,8 +236,7 @@ class SqsReceiverTest {
         .filteredOn(one -> one.group().equals("odd"))
         .extracting(OpenReceiver::body)
         .containsExactly("m1", "m3", "m5");
-    List<Delivery> newestFirst = new ArrayList<>(received);
-    Collections.reverse(newestFirst);
+    List<Delivery> newestFirst = received.reversed();
     assertThat(receiver.get().release(newestFirst)).isEmpty();
     assertThat(receiver.receiveAll(6))
         .filteredOn(one -> one.group().equals("odd"))

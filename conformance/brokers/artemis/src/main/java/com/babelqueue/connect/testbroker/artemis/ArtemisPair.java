@@ -209,8 +209,7 @@ public final class ArtemisPair implements AutoCloseable {
   public void close() {
     try (directory) {
       // The backup first, or it would take over.
-      Collections.reverse(nodes);
-      nodes.forEach(ChildProcess::kill);
+      nodes.reversed().forEach(ChildProcess::kill);
       if (active != null) {
         active.close();
       }

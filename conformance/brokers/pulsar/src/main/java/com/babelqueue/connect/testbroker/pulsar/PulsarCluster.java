@@ -239,8 +239,7 @@ public final class PulsarCluster implements AutoCloseable {
   @Override
   public void close() {
     try (directory) {
-      Collections.reverse(processes);
-      processes.forEach(ChildProcess::kill);
+      processes.reversed().forEach(ChildProcess::kill);
       if (active != null) {
         active.close();
       }

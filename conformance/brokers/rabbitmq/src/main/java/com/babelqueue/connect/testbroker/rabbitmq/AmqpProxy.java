@@ -33,7 +33,7 @@ final class AmqpProxy implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    daemon(this::accept);
+    Thread.startVirtualThread(this::accept);
   }
 
   InetSocketAddress address() {
@@ -44,7 +44,7 @@ final class AmqpProxy implements AutoCloseable {
     while (!listener.isClosed()) {
       try {
         Socket client = listener.accept();
-        daemon(() -> serve(client));
+        Thread.startVirtualThread(() -> serve(client));
       } catch (IOException e) {
         // The listener was closed, or a client went away at once: the loop's condition decides.
       }
@@ -59,7 +59,7 @@ final class AmqpProxy implements AutoCloseable {
       broker.setTcpNoDelay(true);
       broker.getOutputStream().write(client.getInputStream().readNBytes(PROTOCOL_HEADER_BYTES));
       Rule rule = rules.get();
-      daemon(() -> pump(broker, client, rule::fromBroker));
+      Thread.startVirtualThread(() -> pump(broker, client, rule::fromBroker));
       pump(client, broker, rule::fromClient);
     } catch (IOException e) {
       // The client sees its connection end.
@@ -79,12 +79,6 @@ final class AmqpProxy implements AutoCloseable {
     } catch (IOException e) {
       // One side has ended, and now both have.
     }
-  }
-
-  private static void daemon(Runnable loop) {
-    Thread thread = new Thread(loop, "amqp proxy");
-    thread.setDaemon(true);
-    thread.start();
   }
 
   /** Takes no more connections; the open ones end with their clients. */

@@ -66,7 +66,7 @@ public final class RedisServiceProfile implements AutoCloseable {
     String time = service.forbids("TIME") ? "-time" : "+time";
     server.run(Command.ACL, "SETUSER", service.name(), "on", ">" + PASSWORD, "~*", "+@all", time);
     listener = new ServerSocket(0, 200, InetAddress.getLoopbackAddress());
-    daemon(this::acceptAll);
+    inBackground(this::acceptAll);
   }
 
   /** The service's endpoint. */
@@ -109,7 +109,7 @@ public final class RedisServiceProfile implements AutoCloseable {
     while (!listener.isClosed()) {
       Socket client = listener.accept();
       clients.put(client, requests.incrementAndGet());
-      daemon(() -> serve(client));
+      inBackground(() -> serve(client));
     }
   }
 
@@ -120,7 +120,7 @@ public final class RedisServiceProfile implements AutoCloseable {
       upstream.setTcpNoDelay(true);
       SSLSocket client = (SSLSocket) context.getSocketFactory().createSocket(plain, null, true);
       client.startHandshake();
-      daemon(() -> {
+      inBackground(() -> {
         try {
           upstream.getInputStream().transferTo(client.getOutputStream());
         } finally {
@@ -185,19 +185,14 @@ public final class RedisServiceProfile implements AutoCloseable {
     out.flush();
   }
 
-  private static void daemon(Pump pump) {
-    Thread thread =
-        new Thread(
-            () -> {
-              try {
-                pump.run();
-              } catch (IOException | JedisException e) {
-                // One side has closed its socket, which ends the pump.
-              }
-            },
-            "redis service proxy");
-    thread.setDaemon(true);
-    thread.start();
+  private static void inBackground(Pump pump) {
+    Thread.startVirtualThread(() -> {
+      try {
+        pump.run();
+      } catch (IOException | JedisException e) {
+        // One side has closed its socket, which ends the pump.
+      }
+    });
   }
 
   private static void closeQuietly(Closeable socket) {

@@ -74,8 +74,7 @@ public final class ServiceBusEmulator implements ServiceBusServer {
     reactor.setTimeout(TICK_MILLIS);
     acceptor = (AcceptorImpl) reactor.acceptor(HOST, 0, handler);
     port = acceptor.getPortNumber();
-    thread = new Thread(this::serve, "servicebus-emulator");
-    thread.setDaemon(true);
+    thread = Thread.ofPlatform().daemon().name("servicebus-emulator").unstarted(this::serve);
     feed = new QueueFeed(namespace, answer -> call(answer::get));
   }
 

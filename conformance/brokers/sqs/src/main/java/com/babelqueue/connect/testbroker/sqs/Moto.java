@@ -95,21 +95,20 @@ public final class Moto {
         parameters.entrySet().stream()
             .map(one -> "&" + one.getKey() + "=" + URLEncoder.encode(one.getValue(), UTF_8))
             .collect(Collectors.joining("", "Version=2010-03-31&Action=" + action, ""));
-    HttpResponse<String> response =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .build()
-            .send(
-                HttpRequest.newBuilder(URI.create(SqsTestBroker.endpoint(moto)))
-                    .header("Authorization", signature("sns"))
-                    .header("Content-Type", "application/x-www-form-urlencoded")
-                    .timeout(LIMIT)
-                    .POST(HttpRequest.BodyPublishers.ofString(form))
-                    .build(),
-                HttpResponse.BodyHandlers.ofString());
-    if (response.statusCode() != 200) {
-      throw new IOException("SNS refused " + action + ": " + response.body());
+    try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      HttpResponse<String> response =
+          http.send(
+              HttpRequest.newBuilder(URI.create(SqsTestBroker.endpoint(moto)))
+                  .header("Authorization", signature("sns"))
+                  .header("Content-Type", "application/x-www-form-urlencoded")
+                  .timeout(LIMIT)
+                  .POST(HttpRequest.BodyPublishers.ofString(form))
+                  .build(),
+              HttpResponse.BodyHandlers.ofString());
+      if (response.statusCode() != 200) {
+        throw new IOException("SNS refused " + action + ": " + response.body());
+      }
+      return response.body();
     }
-    return response.body();
   }
 }
