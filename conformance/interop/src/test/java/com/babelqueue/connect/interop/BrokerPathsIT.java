@@ -68,12 +68,9 @@ class BrokerPathsIT {
     cluster.rest().delete(queue);
   }
 
-  /**
-   * Rule HDR-8 on the brokers whose SDK transport carries headers: source and sink in a row, and
-   * the trace context is the one that was sent.
-   */
+  /** Rule HDR-8: after a source and a sink in a row, the trace context is the one that was sent. */
   @ParameterizedTest
-  @EnumSource(names = {"SQS", "RABBITMQ", "REDIS"})
+  @EnumSource
   void theTraceContextTravelsThroughKafka(BrokerKind kind) {
     BrokerAccess broker = access(kind);
     String from = "trace-" + kind.label();
