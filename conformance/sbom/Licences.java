@@ -126,7 +126,7 @@ final class Licences {
                 (name, text) -> {
                   if (NOTICE.matcher(name).find()) {
                     String notice = new String(text, UTF_8).replace("\r", "").strip();
-                    libraries.computeIfAbsent(notice, ignored -> new TreeSet<>()).add(library);
+                    libraries.computeIfAbsent(notice, _ -> new TreeSet<>()).add(library);
                   }
                 }));
     return libraries.entrySet().stream()
@@ -161,7 +161,7 @@ final class Licences {
   }
 
   private Map<String, byte[]> filesOf(String component) {
-    return files.computeIfAbsent(component.split(":")[1], ignored -> new TreeMap<>());
+    return files.computeIfAbsent(component.split(":")[1], _ -> new TreeMap<>());
   }
 
   private Optional<Path> textOf(String group) {
@@ -179,7 +179,7 @@ final class Licences {
   }
 
   private static String spdxOf(String component, List<String> names) {
-    String name = names.size() == 1 ? names.get(0) : "";
+    String name = names.size() == 1 ? names.getFirst() : "";
     if (name.matches("(?i)(The )?Apache[ -]((Software )?License,? )?(Version )?2\\.0")) {
       return "Apache-2.0";
     }

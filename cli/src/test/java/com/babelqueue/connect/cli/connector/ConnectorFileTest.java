@@ -38,7 +38,7 @@ class ConnectorFileTest {
         "v: 2026-01-31|2026-01-31"
       })
   void readsAValue(String config, String value) {
-    assertThat(read(RESOURCE.formatted(config)).get(0).settings()).containsEntry("v", value);
+    assertThat(read(RESOURCE.formatted(config)).getFirst().settings()).containsEntry("v", value);
   }
 
   @ParameterizedTest

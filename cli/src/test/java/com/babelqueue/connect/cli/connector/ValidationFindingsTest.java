@@ -42,7 +42,7 @@ class ValidationFindingsTest {
         ConnectorState.ofFile(
             Map.of("connector.class", "RabbitMqSource", "rabbitmq.queues", "Paid, Shop"));
 
-    assertThat(ValidationFindings.in(List.of(queues), source, key -> "").get(0).remedy())
+    assertThat(ValidationFindings.in(List.of(queues), source, key -> "").getFirst().remedy())
         .contains("Write Paid\\, Shop,");
   }
 
@@ -74,7 +74,7 @@ class ValidationFindingsTest {
         new ConfigDef()
             .define("value.converter", ConfigDef.Type.CLASS, null, ConfigDef.Importance.LOW, "")
             .validate(Map.of("value.converter", "no.Such"))
-            .get(0);
+            .getFirst();
     ConfigValue queue = new ConfigValue("servicebus.queues");
     queue.addErrorMessage("The messaging entity 't/subscriptions/s' could not be found.");
 

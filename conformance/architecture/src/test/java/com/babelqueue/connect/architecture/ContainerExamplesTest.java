@@ -17,7 +17,7 @@ class ContainerExamplesTest {
   @ParameterizedTest
   @ValueSource(strings = {"Dockerfile", "compose.yml"})
   void imagesHaveTheKafkaVersionOfTheTutorial(String file) throws IOException {
-    String version = find("docs/tutorial.md", "dist/kafka/([\\d.]+)/").get(0);
+    String version = find("docs/tutorial.md", "dist/kafka/([\\d.]+)/").getFirst();
 
     assertThat(find("config-examples/compose/" + file, "apache/kafka:(\\S+)"))
         .containsOnly(version);

@@ -488,7 +488,7 @@ class AvroIT {
     assertThat(letters)
         .extracting(letter -> RecordText.header(letter, "bq-error-reason"))
         .containsExactly("record_too_large", "too_deep");
-    assertThat(letters.get(0).value()).endsWith(bomb.toByteArray());
+    assertThat(letters.getFirst().value()).endsWith(bomb.toByteArray());
   }
 
   @Test
@@ -512,7 +512,7 @@ class AvroIT {
     assertThat(broker.take("mixed", 2, LIMIT))
         .extracting(message -> message.text().replaceFirst(".*\"op\":", ""))
         .containsExactly("\"c\"}", "\"u\"}");
-    ConsumerRecord<byte[], byte[]> letter = records("mixed.dlq", 1).get(0);
+    ConsumerRecord<byte[], byte[]> letter = records("mixed.dlq", 1).getFirst();
     assertThat(registry.read(letter, CHANGE)).isEqualTo(notJson);
     assertThat(RecordText.header(letter, "__connect.errors.exception.message"))
         .contains("value_type");
@@ -567,19 +567,19 @@ class AvroIT {
     worker.rest().restartTask("strict", 0);
     awaitOrderAndDeadLetter("strict");
     for (String topic : queues) {
-      ConsumerRecord<byte[], byte[]> record = records(topic, 1).get(0);
+      ConsumerRecord<byte[], byte[]> record = records(topic, 1).getFirst();
       assertThat(registry.read(record, registry.schemaOf(record)).get("id")).isEqualTo(1L);
     }
     worker.rest().restartTask("waiting", 0);
     assertThat(dlq(0, "redrive", "tolerant.dlq", "--yes")).contains("Redrove 1");
     for (String queue : List.of("waiting", "tolerant")) {
-      assertThat(texts(queue, 1).get(0)).contains(ROW);
+      assertThat(texts(queue, 1).getFirst()).contains(ROW);
     }
   }
 
   private static void awaitOrderAndDeadLetter(String topic) {
     records(topic, 1);
-    assertThat(records(topic + ".dlq", 1).get(0).value()).endsWith("not json".getBytes(UTF_8));
+    assertThat(records(topic + ".dlq", 1).getFirst().value()).endsWith("not json".getBytes(UTF_8));
   }
 
   /** A topic of change events for a queue. */

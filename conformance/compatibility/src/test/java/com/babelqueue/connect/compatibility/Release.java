@@ -21,7 +21,7 @@ record Release(String commit) {
   }
 
   static Release last() throws IOException {
-    return all().get(all().size() - 1);
+    return all().getLast();
   }
 
   /** A file or folder that only the last release has: the command line, or the examples. */
@@ -30,7 +30,7 @@ record Release(String commit) {
   }
 
   boolean isFirst() throws IOException {
-    return equals(all().get(0));
+    return equals(all().getFirst());
   }
 
   Path plugin(String module) throws IOException {

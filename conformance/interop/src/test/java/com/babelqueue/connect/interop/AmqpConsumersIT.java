@@ -328,8 +328,8 @@ class AmqpConsumersIT {
         Python.run(
             script, broker.address(), "receive", "5", "azure-direct", "azure-copy", "azure-data");
     assertThat(seen.subList(5, 10)).containsExactlyInAnyOrderElementsOf(seen.subList(0, 5));
-    assertThat(seen.get(0)).contains("\"property digits\": \"b'007'\"");
-    assertThat(cluster.records("azure", 1).get(0).headers().lastHeader("due").value())
+    assertThat(seen.getFirst()).contains("\"property digits\": \"b'007'\"");
+    assertThat(cluster.records("azure", 1).getFirst().headers().lastHeader("due").value())
         .asString(UTF_8)
         .isEqualTo("2026-01-31T12:00:00Z");
     // As .NET's Body needs them.

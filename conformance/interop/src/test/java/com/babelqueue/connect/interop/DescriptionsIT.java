@@ -137,7 +137,7 @@ class DescriptionsIT {
       assertThat(site.plan(with(declaring, "name", "named", "rabbitmq.queues", "shop-us")).err())
           .contains("/api/bindings/%2F/e/amq.topic/q/shop-us/us.%2523'\n");
       assertThat(rabbit.ready("shop-eu")).isEqualTo(120);
-      rabbit.channel().basicConsume("shop-us", true, (any, message) -> {}, any -> {});
+      rabbit.channel().basicConsume("shop-us", true, (_, message) -> {}, _ -> {});
       assertThat(site.plan(with(declaring, "name", "named", "rabbitmq.queues", "shop-eu")).err())
           .as("with an application on the queue")
           .contains("-X DELETE", "/api/bindings/")

@@ -158,7 +158,7 @@ class ExamplesIT {
       }
       on.rest().verbatim().put(name, settings);
       try (TopicReader reader = kafka.reader(topic)) {
-        assertThat(reader.read(1, LIMIT).get(0).value()).asString(UTF_8).isEqualTo(body);
+        assertThat(reader.read(1, LIMIT).getFirst().value()).asString(UTF_8).isEqualTo(body);
       }
     }
     on.rest().delete(name);

@@ -32,7 +32,7 @@ class GoIT {
     cluster.startSink("go-out", redis, "go-out", "go-out");
 
     assertThat(python.consume(redis.address(), "go-out", 1))
-        .containsExactly(order.seen(ids.get(0), 0));
+        .containsExactly(order.seen(ids.getFirst(), 0));
     cluster.rest().delete("go-out");
   }
 
@@ -46,7 +46,7 @@ class GoIT {
     cluster.startSource("go-in", redis, "go-in", "go-in");
 
     assertThat(go.consume(cluster.kafkaAddress(), "go-in", 1))
-        .containsExactly(order.seen(ids.get(0), 2));
+        .containsExactly(order.seen(ids.getFirst(), 2));
     cluster.rest().delete("go-in");
   }
 }

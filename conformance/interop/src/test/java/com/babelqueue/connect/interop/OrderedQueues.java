@@ -64,7 +64,7 @@ final class OrderedQueues implements AutoCloseable {
   static void send(TestBroker broker, String queue, String group, List<String> bodies)
       throws Exception {
     if (broker instanceof SqsTestBroker fifo) {
-      fifo.send(queue, bodies, any -> group);
+      fifo.send(queue, bodies, _ -> group);
       return;
     }
     OrdinaryClient client = broker.ordinary().orElseThrow();

@@ -358,8 +358,8 @@ class OrdinaryIT {
   void aCompactedTopicGetsAWarningWhoseRemedySendsKeysAndDeletes() throws Exception {
     site.kafka.createTopic("state", 6, Map.of("cleanup.policy", "compact"));
     try (TopicWriter writer = site.kafka.writer()) {
-      writer.write("state", KEYS.get(0), "{}".getBytes(UTF_8), List.of());
-      writer.write("state", KEYS.get(0), null, List.of());
+      writer.write("state", KEYS.getFirst(), "{}".getBytes(UTF_8), List.of());
+      writer.write("state", KEYS.getFirst(), null, List.of());
     }
     Map<String, String> sink = site.init("sink", rabbit, createQueue(rabbit, "state"), "state");
 
@@ -415,7 +415,7 @@ class OrdinaryIT {
 
     source.remove("poison.policy");
     source.put("rabbitmq.queues", createQueue(rabbit, "used"));
-    String tag = rabbit.channel().basicConsume("used", true, (any, message) -> {}, any -> {});
+    String tag = rabbit.channel().basicConsume("used", true, (_, message) -> {}, _ -> {});
     assertSharesItsQueue(source, "rabbitmq.queues");
     rabbit.channel().basicCancel(tag);
     assertThat(site.check(source)).isEmpty();

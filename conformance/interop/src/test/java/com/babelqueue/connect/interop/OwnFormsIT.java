@@ -118,7 +118,7 @@ class OwnFormsIT {
                 .executeCommand(
                     new CommandArguments(Command.XRANGE).addObjects("fields-copy", "-", "+"));
     assertThat(copies.stream().map(OwnFormsIT::fields).toList()).isEqualTo(entries);
-    assertThat(cluster.records("fields", 1).get(0).value())
+    assertThat(cluster.records("fields", 1).getFirst().value())
         .asString(UTF_8)
         .isEqualTo("{\"status\":\"paid\",\"id\":\"007\"}");
   }

@@ -167,7 +167,7 @@ class PulsarSchemasIT {
       producer.send(new byte[] {8, 50});
     }
 
-    Message<byte[]> copy = pulsar.takeMessages("typed-protobuf-copy", 1, LIMIT).get(0);
+    Message<byte[]> copy = pulsar.takeMessages("typed-protobuf-copy", 1, LIMIT).getFirst();
 
     assertThat(copy.getData()).containsExactly(8, 50);
     assertThat(copy.getSchemaVersion()).isNotEmpty();

@@ -36,7 +36,7 @@ class RetryTopicsIT {
     startReinjector("park-back", "park.retry.1,park.retry.2", TIERS);
     Order order = Order.rich(TRACE + 1);
     Address kafka = cluster.kafkaAddress();
-    String id = python.produce(kafka, "park", order).get(0);
+    String id = python.produce(kafka, "park", order).getFirst();
 
     Message last = order.seen(id, 2);
     Message second = last.failedBefore();
@@ -63,7 +63,7 @@ class RetryTopicsIT {
     startReinjector("keyed-back", "keyed.retry.1", "200ms");
     Address kafka = cluster.kafkaAddress();
     python.produce(kafka, "sample", Order.plain(TRACE + 2));
-    byte[] envelope = cluster.records("sample", 1).get(0).value();
+    byte[] envelope = cluster.records("sample", 1).getFirst().value();
     try (TopicWriter writer = cluster.kafka().writer()) {
       writer.write("keyed", KEY, envelope, List.of());
     }
@@ -115,12 +115,12 @@ class RetryTopicsIT {
         "kafka.bootstrap.servers",
         cluster.kafka().bootstrapServers());
     Order parked = Order.rich(TRACE + 4);
-    String parkedId = python.produce(kafka, "later", parked).get(0);
+    String parkedId = python.produce(kafka, "later", parked).getFirst();
     assertThat(cluster.records("later.retry.1", 1))
         .extracting(record -> RecordText.header(record, "bq-attempts"))
         .containsExactly("1");
     Order direct = Order.plain(TRACE + 5);
-    String directId = python.produce(rabbit.address(), "later", direct).get(0);
+    String directId = python.produce(rabbit.address(), "later", direct).getFirst();
 
     python.reinject(kafka, "later", 1, "--tiers", SDK_TIERS);
 

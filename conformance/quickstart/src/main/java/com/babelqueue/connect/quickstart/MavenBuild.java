@@ -83,7 +83,7 @@ final class MavenBuild {
   private List<String> command(Collection<String> modules) {
     boolean windows = System.getProperty("os.name").startsWith("Windows");
     List<String> command = new ArrayList<>();
-    command.add(Path.of(maven.get(0), "bin", windows ? "mvn.cmd" : "mvn").toString());
+    command.add(Path.of(maven.getFirst(), "bin", windows ? "mvn.cmd" : "mvn").toString());
     // Maven has a name for a settings file that is not there, but takes none.
     maven.stream()
         .skip(1)

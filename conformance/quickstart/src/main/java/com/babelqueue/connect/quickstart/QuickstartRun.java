@@ -70,7 +70,7 @@ final class QuickstartRun implements AutoCloseable {
     kafka = KafkaServer.start();
     screen.step(KAFKA, "Kafka on " + kafka.bootstrapServers());
     if (scenario == Scenario.EXACTLYONCE) {
-      return suggestNextSteps(new CrashCount(kafka, plugins(modules), screen).play(acts.get(0)));
+      return suggestNextSteps(new CrashCount(kafka, plugins(modules), screen).play(acts.getFirst()));
     }
     startWorker(modules);
     connectors = new Connectors(worker.rest());
@@ -84,13 +84,13 @@ final class QuickstartRun implements AutoCloseable {
 
   private boolean suggestNextSteps(boolean good) {
     if (good) {
-      NextSteps.afterRun(screen, acts.get(0).broker());
+      NextSteps.afterRun(screen, acts.getFirst().broker());
     }
     return good;
   }
 
   private boolean playRetryLoop() throws InterruptedException {
-    Act act = acts.get(0);
+    Act act = acts.getFirst();
     act.awaitBroker(screen);
     LoopRecords records =
         new LoopRecords(watch::poll, connectors::failIfAnyFailed, stop, System::nanoTime);

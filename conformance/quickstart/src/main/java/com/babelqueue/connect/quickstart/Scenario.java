@@ -39,7 +39,7 @@ enum Scenario {
    */
   List<String> brokers(List<String> wanted) {
     if (this == EXACTLYONCE) {
-      return List.of(wanted.isEmpty() ? PROMPT_BROKER : wanted.get(0));
+      return List.of(wanted.isEmpty() ? PROMPT_BROKER : wanted.getFirst());
     }
     if (this != RETRY) {
       return wanted;

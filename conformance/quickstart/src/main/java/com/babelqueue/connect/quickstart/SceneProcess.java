@@ -123,12 +123,12 @@ final class SceneProcess implements AutoCloseable {
     return ask(
             new SceneLine(Word.FILL, Map.of(SceneLine.ORDER, Integer.toString(order))),
             FullQueue::from)
-        .get(0);
+        .getFirst();
   }
 
   /** Has the plain client receive the message in that queue, for which it waits. */
   SeenMessage take() {
-    return ask(new SceneLine(Word.TAKE, Map.of()), SeenMessage::from).get(0);
+    return ask(new SceneLine(Word.TAKE, Map.of()), SeenMessage::from).getFirst();
   }
 
   private <T> List<T> ask(SceneLine question, Function<SceneLine, T> answer) {

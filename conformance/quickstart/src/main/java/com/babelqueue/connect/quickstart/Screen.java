@@ -57,7 +57,7 @@ final class Screen {
     String seconds = String.format(Locale.ROOT, STEP, (nanoTime.getAsLong() - start) / NANOS);
     String name = WHO.formatted(who);
     List<String> lines = wrapped(what);
-    out.println(Colour.DIM.on(colours, seconds) + Colour.BOLD.on(colours, name) + lines.get(0));
+    out.println(Colour.DIM.on(colours, seconds) + Colour.BOLD.on(colours, name) + lines.getFirst());
     lines.stream().skip(1).forEach(line -> out.println(MARGIN + line));
   }
 
@@ -101,7 +101,7 @@ final class Screen {
 
   /** Shows a record; its first line stands out. */
   void record(List<String> lines, Colour colour) {
-    out.println(colour.on(colours, lines.get(0)));
+    out.println(colour.on(colours, lines.getFirst()));
     lines.stream().skip(1).forEach(out::println);
   }
 

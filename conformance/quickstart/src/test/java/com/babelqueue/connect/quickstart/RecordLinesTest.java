@@ -50,6 +50,6 @@ class RecordLinesTest {
     assertThat(lines).allSatisfy(line -> assertThat(line.length()).isLessThanOrEqualTo(120));
     assertThat(String.join("", lines)).doesNotContain("\n", "\u001b");
     assertThat(lines.get(lines.size() - 2)).startsWith("         body     ☕.☕.").endsWith("☕.");
-    assertThat(lines.get(lines.size() - 1)).startsWith("                  ☕.☕.").endsWith("...");
+    assertThat(lines.getLast()).startsWith("                  ☕.☕.").endsWith("...");
   }
 }

@@ -125,7 +125,7 @@ public abstract class FlowContract {
       String prefix = "flow-" + System.nanoTime() + "-";
       List<String> queues =
           IntStream.range(0, count).mapToObj(n -> prefix + n + kind.suffix).toList();
-      queue = queues.get(0);
+      queue = queues.getFirst();
       for (String each : queues) {
         kind.creator.on(each);
       }
@@ -191,7 +191,7 @@ public abstract class FlowContract {
       kind.purge.on(queue);
       write(receiver.late());
 
-      String last = send(1).get(0);
+      String last = send(1).getFirst();
       receiveUntil(() -> written.contains(last));
       assertThat(written.remove(last)).as("the next message is written").isTrue();
       assertThat(written)

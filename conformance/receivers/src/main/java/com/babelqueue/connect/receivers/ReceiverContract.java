@@ -522,7 +522,7 @@ public abstract class ReceiverContract {
     broker.send(other, numbers(0, 30));
     for (int passed = 0; passed < 30 && pausesQueues(); ) {
       List<Delivery> next = receive(1, 1);
-      if (next.get(0).queue().equals(queue)) {
+      if (next.getFirst().queue().equals(queue)) {
         held.addAll(next);
         assertThat(held).as("what the paused queue has delivered").hasSizeLessThanOrEqualTo(22);
       } else {
@@ -559,7 +559,7 @@ public abstract class ReceiverContract {
       receiver.holding(List.copyOf(held));
       List<Delivery> next = receiver.receive(1, Long.MAX_VALUE, WAIT);
       idle = next.isEmpty() ? idle + 1 : 0;
-      if (!next.isEmpty() && next.get(0).size() < 240_000) {
+      if (!next.isEmpty() && next.getFirst().size() < 240_000) {
         passed.addAll(next);
         receiver.accept(next);
       } else if (held.addAll(next) && (held.size() > 1 || broker.keepsMessages())) {

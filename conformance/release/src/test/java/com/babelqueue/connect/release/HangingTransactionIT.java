@@ -52,7 +52,7 @@ class HangingTransactionIT {
       List<String> steps = steps();
 
       // The test does not wait for the minute.
-      assertThat(run(steps.get(0).replace("timeout 1", "timeout 0")))
+      assertThat(run(steps.getFirst().replace("timeout 1", "timeout 0")))
           .containsPattern(ABORTED + "\\s+0\\s")
           .containsPattern(RESUMED + "\\s+0\\s");
 

@@ -86,7 +86,7 @@ final class StockKafka implements AutoCloseable {
   /** The folder with the newest version. */
   static Path newest() {
     List<Path> versions = versions();
-    return versions.get(versions.size() - 1);
+    return versions.getLast();
   }
 
   /**

@@ -64,7 +64,7 @@ class TutorialIT {
               .replace("localhost:9092", "localhost:" + kafkaPort)
               .replace("localhost:8083", "localhost:" + workerPort);
       List<MatchResult> steps = STEP.matcher(page).results().toList();
-      assertThat(steps.get(0).group(1)).contains("kafka_2.13-" + KAFKA.getFileName());
+      assertThat(steps.getFirst().group(1)).contains("kafka_2.13-" + KAFKA.getFileName());
 
       for (MatchResult step : steps.subList(1, steps.size())) {
         if (step.group(3) == null) {

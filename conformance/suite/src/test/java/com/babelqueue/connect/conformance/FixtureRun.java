@@ -63,7 +63,7 @@ final class FixtureRun {
     if (records.size() != 1) {
       throw new AssertionError(records.size() + " records arrived for " + key);
     }
-    return records.get(0);
+    return records.getFirst();
   }
 
   /** Packs the connector with its service file. */

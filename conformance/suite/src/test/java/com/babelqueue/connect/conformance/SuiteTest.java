@@ -64,7 +64,7 @@ class SuiteTest {
 
   @Test
   void readsNoFileOutsideTheSuite() throws IOException {
-    Case c = suite("'cases':[{}]").cases("cases").get(0);
+    Case c = suite("'cases':[{}]").cases("cases").getFirst();
 
     assertThatThrownBy(() -> c.file("../manifest.json")).hasMessageContaining("outside");
     assertThatThrownBy(() -> c.file("absent.json")).hasMessageContaining("absent.json");

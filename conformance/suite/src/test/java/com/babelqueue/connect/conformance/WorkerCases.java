@@ -110,7 +110,7 @@ final class WorkerCases {
     try {
       all.forEach(topic -> readers.add(kafka.reader(topic)));
       worker.rest().awaitRunning(name, 1, LIMIT);
-      TopicReader first = readers.get(0);
+      TopicReader first = readers.getFirst();
       List<TopicReader> rest = readers.subList(1, readers.size());
       first.readUntil(
           own -> {

@@ -35,7 +35,7 @@ final class BrokerFaults {
       deployment
           .administrator(connector.kind.broker)
           .ifPresent(
-              server -> servers.computeIfAbsent(server, any -> new ArrayList<>()).add(connector));
+              server -> servers.computeIfAbsent(server, _ -> new ArrayList<>()).add(connector));
     }
   }
 
@@ -61,7 +61,7 @@ final class BrokerFaults {
     for (var server : servers.entrySet()) {
       deployment.load(server.getValue(), Load.USUAL);
       Deployment.each(server.getValue(), FaultScript::flowSlowly);
-      if (server.getKey().restart(server.getValue().get(0).queues.get(0))) {
+      if (server.getKey().restart(server.getValue().getFirst().queues.getFirst())) {
         missed.remove(Fault.BROKER_RESTART);
       }
     }
@@ -97,7 +97,7 @@ final class BrokerFaults {
       }
       return;
     }
-    List<DeployedConnector> connectors = servers.get(left.get(0));
+    List<DeployedConnector> connectors = servers.get(left.getFirst());
     List<DeployedSource> sources =
         deployment.sources.stream().filter(connectors::contains).toList();
     Deployment.each(sources, FaultScript::flowSlowly);
@@ -110,13 +110,13 @@ final class BrokerFaults {
       deployment.load(sources, Load.FEW.ofEnvelopes());
     }
     boolean losesWrites =
-        fault == Fault.CRASH || (fault == Fault.CRASH_AND_KILL && connectors.get(0).kind.numbered);
+        fault == Fault.CRASH || (fault == Fault.CRASH_AND_KILL && connectors.getFirst().kind.numbered);
     List<DeployedSink> sinks = deployment.sinks.stream().filter(connectors::contains).toList();
     if (!losesWrites) {
       // No sink can make up for messages that its broker has confirmed and then lost.
       Deployment.each(sinks, FaultScript::flowSlowly);
     }
-    left.get(0)
+    left.getFirst()
         .crash()
         .orElseThrow()
         .strike(

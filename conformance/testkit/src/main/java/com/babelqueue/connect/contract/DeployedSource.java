@@ -189,7 +189,7 @@ final class DeployedSource extends DeployedConnector {
   @Override
   void release() throws IOException {
     while (!closedGates.isEmpty()) {
-      Files.delete(closedGates.remove(0));
+      Files.delete(closedGates.removeFirst());
     }
   }
 
@@ -247,7 +247,7 @@ final class DeployedSource extends DeployedConnector {
   }
 
   private String queueOf(Ledger ledger) {
-    return ledger == deadLetters ? queues.get(0) : ledger.name;
+    return ledger == deadLetters ? queues.getFirst() : ledger.name;
   }
 
   @Override

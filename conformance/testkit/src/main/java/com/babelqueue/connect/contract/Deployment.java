@@ -107,7 +107,7 @@ final class Deployment implements AutoCloseable {
   Optional<Administrator> administrator(TestBroker broker) {
     return administrators.computeIfAbsent(
         broker,
-        any -> {
+        _ -> {
           try {
             return Optional.of(broker.administrator());
           } catch (UnsupportedOperationException e) {

@@ -222,7 +222,7 @@ final class FaultScript {
         deployment.awaitRebalance();
         assertThat(worker.rest().pluginVersions())
             .singleElement()
-            .satisfies(version -> assertThat(jars.get(0).toString()).contains(version + "-plugin"));
+            .satisfies(version -> assertThat(jars.getFirst().toString()).contains(version + "-plugin"));
       }
     }
   }

@@ -105,7 +105,7 @@ public final class OrdinaryMessages {
       }
       case 3, 4 ->
           body = ByteBuffer.allocate(48).putInt(number).put((byte) 0xff).put(bytes()).array();
-      case 5 -> body = Envelopes.range(number, number + 1).get(0).getBytes(UTF_8);
+      case 5 -> body = Envelopes.range(number, number + 1).getFirst().getBytes(UTF_8);
       default -> {}
     }
     return new OrdinaryMessage(body, properties(), headers()).with("body.kind", kind);

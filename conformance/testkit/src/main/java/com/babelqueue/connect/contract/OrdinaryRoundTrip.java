@@ -107,7 +107,7 @@ final class OrdinaryRoundTrip {
     List<ConsumerRecord<byte[], byte[]>> letters =
         read("refused", "refused.dlq", Map.of(), sent.size());
 
-    assertThat(letters.get(0).headers().lastHeader("bq-error-detail").value())
+    assertThat(letters.getFirst().headers().lastHeader("bq-error-detail").value())
         .asString(UTF_8)
         .contains("message.format=raw");
     for (ConsumerRecord<byte[], byte[]> letter : letters) {

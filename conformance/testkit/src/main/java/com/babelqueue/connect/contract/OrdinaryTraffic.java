@@ -49,7 +49,7 @@ public final class OrdinaryTraffic {
       int length = Math.min(count - bodies.size(), 1 + random.nextInt(100));
       bodies.addAll(
           switch (random.nextInt(6)) {
-            case 0 -> Collections.nCopies(length, drawn(1, 3).get(0));
+            case 0 -> Collections.nCopies(length, drawn(1, 3).getFirst());
             case 1 -> Collections.nCopies(Math.min(length, 5), "");
             case 2 -> drawn(length, 2);
             case 3 -> drawn(length, 100);

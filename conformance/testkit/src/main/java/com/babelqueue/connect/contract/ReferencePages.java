@@ -76,7 +76,7 @@ public final class ReferencePages {
       if (line.startsWith("##")) {
         heading = line.replaceFirst("#+ ", "");
       } else if (line.matches("\\| \\**`.*")) {
-        rows.computeIfAbsent(heading, any -> new ArrayList<>()).add(line);
+        rows.computeIfAbsent(heading, _ -> new ArrayList<>()).add(line);
       }
     }
     return rows;

@@ -69,7 +69,7 @@ public abstract class SinkContract extends SinkTest {
     rest().put(name, settings);
     stage().awaitCommitted(name, name, 1);
     rest().delete(name);
-    return take(name, 1).get(0);
+    return take(name, 1).getFirst();
   }
 
   @Test

@@ -33,7 +33,7 @@ final class SinkDelivery {
     contract.connect("plain");
     contract.stage().feed("plain", null, Envelopes.of(7), PLAIN);
 
-    NativeMessage message = contract.take("plain", 1).get(0);
+    NativeMessage message = contract.take("plain", 1).getFirst();
 
     assertThat(message.body()).asString(UTF_8).isEqualTo(Envelopes.of(7));
     assertThat(message.headers()).isEmpty();
@@ -107,7 +107,7 @@ final class SinkDelivery {
                 "bq-original-topic",
                 "elsewhere"));
 
-    NativeMessage message = contract.take("headers", 1).get(0);
+    NativeMessage message = contract.take("headers", 1).getFirst();
 
     assertThat(message.body()).asString(UTF_8).isEqualTo(Envelopes.of(7));
     assertThat(message.headers())
@@ -137,7 +137,7 @@ final class SinkDelivery {
     }
     contract.stage().feed("bookkeeping", null, Envelopes.of(7), headers);
 
-    assertThat(contract.take("bookkeeping", 1).get(0).headers())
+    assertThat(contract.take("bookkeeping", 1).getFirst().headers())
         .isEqualTo(Map.of("tenant", "acme"));
     contract.rest().delete("bookkeeping");
   }
@@ -146,7 +146,7 @@ final class SinkDelivery {
     contract.connect("attempts");
     contract.stage().feed("attempts", null, Envelopes.of(7), Map.of("bq-attempts", "3"));
 
-    assertThat(contract.take("attempts", 1).get(0).body())
+    assertThat(contract.take("attempts", 1).getFirst().body())
         .asString(UTF_8)
         .isEqualTo(Envelopes.of(7).replace("\"attempts\":0", "\"attempts\":3"));
     contract.rest().delete("attempts");
@@ -159,7 +159,7 @@ final class SinkDelivery {
     contract.stage().feed("untakable", null, bad.body(), bad.headers());
     contract.stage().feed(Stage.numbered("untakable", 3, 6));
 
-    ConsumerRecord<byte[], byte[]> dead = contract.dead("untakable", 1).get(0);
+    ConsumerRecord<byte[], byte[]> dead = contract.dead("untakable", 1).getFirst();
 
     assertThat(dead.value()).asString(UTF_8).isEqualTo(bad.body());
     assertReason(dead, bad.reason());
@@ -225,7 +225,7 @@ final class SinkDelivery {
 
     assertNoDeadLetters("deletes");
     OrdinaryMessage message =
-        contract.broker().ordinary().orElseThrow().take("deletes", 1, Stage.LIMIT).get(0);
+        contract.broker().ordinary().orElseThrow().take("deletes", 1, Stage.LIMIT).getFirst();
     assertThat(message.headers()).containsEntry("mq_key", "order-7");
     if (message.body() != null) {
       // The broker has no message without a body, and SQS none with an empty one.
@@ -257,7 +257,7 @@ final class SinkDelivery {
     contract.stage().feed("delays", null, Envelopes.of(0), Map.of("bq-delay", "1000"));
     contract.stage().feed("delays", null, Envelopes.of(1), Map.of("bq-delay", "0"));
 
-    ConsumerRecord<byte[], byte[]> dead = contract.dead("delays", 1).get(0);
+    ConsumerRecord<byte[], byte[]> dead = contract.dead("delays", 1).getFirst();
 
     assertThat(Envelopes.number(dead)).isZero();
     assertReason(dead, "delay");

@@ -56,7 +56,7 @@ public abstract class SinkPluginContract extends PluginContract {
 
     fixture().rest().verbatim().put(example.name(), example.settings());
 
-    NativeMessage message = broker().take("offers", 1, ConnectFixture.LIMIT).get(0);
+    NativeMessage message = broker().take("offers", 1, ConnectFixture.LIMIT).getFirst();
     assertThat(message.headers())
         .containsAllEntriesOf(
             Map.of(

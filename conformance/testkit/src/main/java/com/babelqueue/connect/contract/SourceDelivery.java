@@ -45,7 +45,7 @@ final class SourceDelivery {
     contract.connect("plain");
     broker.send("plain", List.of(Envelopes.of(7)));
 
-    ConsumerRecord<byte[], byte[]> record = contract.read("plain", 1).get(0);
+    ConsumerRecord<byte[], byte[]> record = contract.read("plain", 1).getFirst();
 
     assertThat(record.value()).asString(UTF_8).isEqualTo(Envelopes.of(7));
     assertThat(record.timestamp()).isEqualTo(Envelopes.createdAt());
@@ -68,11 +68,11 @@ final class SourceDelivery {
     broker.send("poison", NativeMessage.of("{\"job\":\"urn:x\",", Map.of("mine", "kept")));
     broker.send("poison", List.of(Envelopes.of(1)));
 
-    ConsumerRecord<byte[], byte[]> dead = contract.read("poison.dlq", 1).get(0);
+    ConsumerRecord<byte[], byte[]> dead = contract.read("poison.dlq", 1).getFirst();
 
     assertThat(dead.value()).asString(UTF_8).isEqualTo("{\"job\":\"urn:x\",");
     assertThat(headers(dead)).contains("mine=kept", "bq-error-reason=malformed_json");
-    assertThat(contract.read("poison", 1).get(0).value())
+    assertThat(contract.read("poison", 1).getFirst().value())
         .asString(UTF_8)
         .isEqualTo(Envelopes.of(1));
     contract.awaitEmpty("poison");
@@ -126,7 +126,7 @@ final class SourceDelivery {
     broker.send("large", List.of(Envelopes.of(2)));
     contract.rest().put("large", settings);
 
-    assertThat(Envelopes.number(contract.read("large", 1).get(0))).isEqualTo(2);
+    assertThat(Envelopes.number(contract.read("large", 1).getFirst())).isEqualTo(2);
     StringBuilder first = new StringBuilder();
     for (ConsumerRecord<byte[], byte[]> part : contract.read("large.dlq", 10)) {
       first.append(new String(part.value(), UTF_8));
@@ -169,7 +169,7 @@ final class SourceDelivery {
     }
     broker.send("chosen", List.of(Envelopes.of(2).replace("\"orders\"", "\"chosen-open\"")));
 
-    assertThat(Envelopes.number(contract.read("chosen-open", 1).get(0))).isEqualTo(2);
+    assertThat(Envelopes.number(contract.read("chosen-open", 1).getFirst())).isEqualTo(2);
     for (ConsumerRecord<byte[], byte[]> letter : contract.read("chosen.dlq", refused.size())) {
       assertThat(headers(letter))
           .contains("bq-error-reason=" + refused.get(Envelopes.queue(letter.value())));
@@ -277,12 +277,12 @@ final class SourceDelivery {
     broker.send("gate", NativeMessage.of(Envelopes.of(1), Map.of(contract.versionHeader(), "2")));
     broker.send("gate", NativeMessage.of(Envelopes.of(2), Map.of(contract.versionHeader(), "1")));
 
-    ConsumerRecord<byte[], byte[]> refused = contract.read("gate.dlq", 1).get(0);
+    ConsumerRecord<byte[], byte[]> refused = contract.read("gate.dlq", 1).getFirst();
 
     assertThat(Envelopes.number(refused)).isEqualTo(1);
     assertThat(headers(refused))
         .contains("bq-error-reason=schema_version_gate", contract.versionHeader() + "=2");
-    assertThat(Envelopes.number(contract.read("gate", 1).get(0))).isEqualTo(2);
+    assertThat(Envelopes.number(contract.read("gate", 1).getFirst())).isEqualTo(2);
     contract.awaitEmpty("gate");
     contract.rest().delete("gate");
   }
@@ -303,7 +303,7 @@ final class SourceDelivery {
     broker.send("filtered", NativeMessage.of(Envelopes.of(1), Map.of("unwanted", "yes")));
     broker.send("filtered", NativeMessage.of(Envelopes.of(2), Map.of("traceparent", "00-1-2-01")));
 
-    ConsumerRecord<byte[], byte[]> record = contract.read("filtered", 1).get(0);
+    ConsumerRecord<byte[], byte[]> record = contract.read("filtered", 1).getFirst();
 
     assertThat(Envelopes.number(record)).isEqualTo(2);
     assertThat(headers(record)).contains("traceparent=00-1-2-01");

@@ -153,7 +153,7 @@ final class SourceQueueRules {
       assertThat(records).extracting(record -> text(record.value())).isEqualTo(sent.get(key));
       assertThat(records)
           .extracting(ConsumerRecord::partition)
-          .containsOnly(records.get(0).partition());
+          .containsOnly(records.getFirst().partition());
     });
     contract.rest().delete("spread");
   }

@@ -23,13 +23,13 @@ final class Workers implements AutoCloseable {
   }
 
   ConnectRest rest() {
-    return running.get(0).rest();
+    return running.getFirst().rest();
   }
 
   /** Starts workers, or stops them in good order, until so many run. */
   void scaleTo(int count) {
     while (running.size() > count) {
-      running.remove(running.size() - 1).stop();
+      running.removeLast().stop();
     }
     for (ConnectWorkerProcess worker : all) {
       if (running.size() < count && !worker.isStarted()) {
@@ -48,13 +48,13 @@ final class Workers implements AutoCloseable {
   /** Kills workers until so many are left. */
   void killDownTo(int count) {
     while (running.size() > count) {
-      running.remove(0).kill();
+      running.removeFirst().kill();
     }
   }
 
   /** Freezes one, and returns what thaws it. */
   Runnable freeze() {
-    ConnectWorkerProcess frozen = running.remove(0);
+    ConnectWorkerProcess frozen = running.removeFirst();
     frozen.freeze();
     return () -> {
       frozen.thaw();

@@ -46,7 +46,7 @@ public final class BrokerContainer implements AutoCloseable {
       container.withCommand(command);
     }
     container.start();
-    return Optional.of(new BrokerContainer(container, ports.get(0)));
+    return Optional.of(new BrokerContainer(container, ports.getFirst()));
   }
 
   /** Whether Docker answers, and the tests may use it. */

@@ -57,6 +57,6 @@ public final class PluginJar {
     if (jars.size() != 1) {
       throw new HarnessException("one plugin jar expected in " + target + ", found " + jars.size());
     }
-    return jars.get(0);
+    return jars.getFirst();
   }
 }

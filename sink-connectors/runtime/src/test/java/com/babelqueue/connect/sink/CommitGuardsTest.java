@@ -173,7 +173,7 @@ class CommitGuardsTest {
         };
     for (int offset = 0; offset < 6; offset++) {
       List<SinkRecord> records = Records.of(ORDERS_0, offset, "m" + offset);
-      records.get(0).headers().addString("to", offset == 0 ? "throttled" : "free");
+      records.getFirst().headers().addString("to", offset == 0 ? "throttled" : "free");
       walk.put(records);
       walk.pass(Duration.ofSeconds(4));
     }

@@ -24,7 +24,7 @@ class GroupedSendsTest {
   @Test
   void allowsOneBatchOfAGroupAtATime() {
     add("qa1", "qb1", "qa2");
-    GroupedSends<Labelled>.Group first = sends.claim(any -> 10);
+    GroupedSends<Labelled>.Group first = sends.claim(_ -> 10);
     assertThat(first.remove().label()).isEqualTo("qa1");
     add("qa3");
 
@@ -37,7 +37,7 @@ class GroupedSendsTest {
   @Test
   void aPauseReturnsWhatWaitsAndNothingOvertakesIt() throws InterruptedException {
     add("qa1", "qa2", "qb1");
-    GroupedSends<Labelled>.Group inFlight = sends.claim(any -> 10);
+    GroupedSends<Labelled>.Group inFlight = sends.claim(_ -> 10);
     inFlight.remove();
 
     sends.returnUnsent();
@@ -54,7 +54,7 @@ class GroupedSendsTest {
   @Test
   void aPauseWithNothingWaitingHoldsUpNothing() {
     add("qa1");
-    GroupedSends<Labelled>.Group inFlight = sends.claim(any -> 10);
+    GroupedSends<Labelled>.Group inFlight = sends.claim(_ -> 10);
     inFlight.remove();
 
     sends.returnUnsent();
@@ -74,12 +74,12 @@ class GroupedSendsTest {
   @Test
   void sendsWhatWasPutBackFirst() {
     add("qa1", "qa2", "qa3");
-    GroupedSends<Labelled>.Group group = sends.claim(any -> 10);
+    GroupedSends<Labelled>.Group group = sends.claim(_ -> 10);
 
     group.putBack(List.of(group.remove(), group.remove()));
     group.release();
 
-    assertThat(sends.batches(2, 10, any -> 10)).isEqualTo(2);
+    assertThat(sends.batches(2, 10, _ -> 10)).isEqualTo(2);
     assertThat(sendAll()).containsExactly("qa1", "qa2", "qa3");
   }
 
@@ -97,7 +97,7 @@ class GroupedSendsTest {
   @Test
   void returnsAllGroupsOfAFailedDestination() throws Exception {
     add("qa1", "qa2", "qb1", "ra1");
-    GroupedSends<Labelled>.Group group = sends.claim(any -> 10);
+    GroupedSends<Labelled>.Group group = sends.claim(_ -> 10);
 
     sends.failDestination("q", List.of(group.remove()), send -> send.refused("full", ""), "busy");
     assertThat(sends.isIdle("q")).as("a group is still claimed").isFalse();
@@ -123,8 +123,8 @@ class GroupedSendsTest {
   @Test
   void keepsAGroupBehindItsFencedMessageWhenAnotherGroupLiftsTheFence() throws Exception {
     add("qa1", "qb1", "qa2");
-    GroupedSends<Labelled>.Group first = sends.claim(any -> 10);
-    GroupedSends<Labelled>.Group second = sends.claim(any -> 10);
+    GroupedSends<Labelled>.Group first = sends.claim(_ -> 10);
+    GroupedSends<Labelled>.Group second = sends.claim(_ -> 10);
     List<Labelled> failingLater = List.of(second.remove());
     sends.failDestination("q", List.of(first.remove()), send -> send.retry("busy"), "busy");
     first.release();
@@ -154,7 +154,7 @@ class GroupedSendsTest {
   @Test
   void blocksTheEngineUntilAFailureIsReported() throws Exception {
     add("qa1");
-    Labelled failed = sends.claim(any -> 10).remove();
+    Labelled failed = sends.claim(_ -> 10).remove();
     Thread engine = new Thread(() -> add("qa2"));
     List<Thread.State> whileReporting = new ArrayList<>();
 
@@ -186,7 +186,7 @@ class GroupedSendsTest {
   }
 
   private void failNext() {
-    GroupedSends<Labelled>.Group group = sends.claim(any -> 10);
+    GroupedSends<Labelled>.Group group = sends.claim(_ -> 10);
     Labelled failed = group.remove();
     sends.failGroup(failed, () -> failed.send().refused("full", ""));
     group.release();
@@ -195,7 +195,7 @@ class GroupedSendsTest {
   /** In batches of one. */
   private List<String> sendAll() {
     List<String> sent = new ArrayList<>();
-    for (var group = sends.claim(any -> 10); group != null; group = sends.claim(any -> 10)) {
+    for (var group = sends.claim(_ -> 10); group != null; group = sends.claim(_ -> 10)) {
       sent.add(group.remove().label());
       group.release();
     }

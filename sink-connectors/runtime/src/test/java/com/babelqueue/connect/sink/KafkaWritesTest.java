@@ -96,7 +96,7 @@ class KafkaWritesTest {
   void nothingIsRepeatedBeforeAllThatWasUnderWayHasComeBack() {
     kafka.mute = true;
     walk.put(List.of(poison(ORDERS_0, 0), poison(ORDERS_0, 1)));
-    kafka.open.remove(0).result().accept(ScriptedKafka.outage());
+    kafka.open.removeFirst().result().accept(ScriptedKafka.outage());
     walk.putAgain();
     walk.pass(BACKOFF);
     walk.putAgain();
@@ -219,7 +219,7 @@ class KafkaWritesTest {
   void aPartitionThatComesBackIsWrittenAgainAndCountsOnlyThen() {
     kafka.mute = true;
     walk.put(List.of(poison(ORDERS_0, 0)));
-    ScriptedKafka.Write before = kafka.open.remove(0);
+    ScriptedKafka.Write before = kafka.open.removeFirst();
     walk.close(ORDERS_0);
     walk.open(ORDERS_0, 0);
     walk.put(List.of(poison(ORDERS_0, 0)));

@@ -18,7 +18,7 @@ class OpenDestinationsTest {
     int opened = 0;
     for (int i = 0; i < 4 * destinations; i++) {
       if (!open.containsKey(i % destinations)) {
-        OpenDestinations.evict(open, LIMIT - 1, any -> true);
+        OpenDestinations.evict(open, LIMIT - 1, _ -> true);
         open.put(i % destinations, i);
         opened++;
       }

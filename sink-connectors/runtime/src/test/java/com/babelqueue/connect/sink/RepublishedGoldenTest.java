@@ -65,7 +65,7 @@ class RepublishedGoldenTest {
     walk.put(List.of(ordinary("0")));
 
     GoldenFile.of("deduplication-ids")
-        .assertUnchanged("ordinary with an id at offset 0", ids.get(0));
+        .assertUnchanged("ordinary with an id at offset 0", ids.getFirst());
   }
 
   private static SinkRecord ordinary(String attempts) {
@@ -87,7 +87,7 @@ class RepublishedGoldenTest {
 
     walk.put(List.of(Records.raw(Records.ORDERS_0, 0, "raw é")));
 
-    GoldenFile.of("deduplication-ids").assertUnchanged("raw body at offset 0", ids.get(0));
+    GoldenFile.of("deduplication-ids").assertUnchanged("raw body at offset 0", ids.getFirst());
   }
 
   private void refuse(String body, String... settings) {

@@ -44,7 +44,7 @@ final class ScriptedKafka implements RecordWriter {
   /** All that is open is acknowledged. */
   void acknowledge() {
     while (!open.isEmpty()) {
-      Write write = open.remove(0);
+      Write write = open.removeFirst();
       holds.add(write.record());
       write.result().accept(null);
     }
@@ -66,7 +66,7 @@ final class ScriptedKafka implements RecordWriter {
     if (holds.size() != 1) {
       throw new AssertionError("not one record but " + topics());
     }
-    return holds.get(0);
+    return holds.getFirst();
   }
 
   static BrokerException outage() {

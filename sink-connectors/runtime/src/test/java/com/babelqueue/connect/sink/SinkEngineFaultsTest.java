@@ -194,7 +194,7 @@ class SinkEngineFaultsTest {
             Records.raw(ORDERS_0, 0, Records.body("a"), "odd", unreadable),
             Records.envelope(ORDERS_0, 1, "b")));
 
-    assertThat(reporter.errors.get(0)).hasMessageContaining("internal_error");
+    assertThat(reporter.errors.getFirst()).hasMessageContaining("internal_error");
     assertThat(walk.sender.holds).containsExactly("orders:b");
     assertThat(walk.committable(ORDERS_0)).isEqualTo(2);
   }
@@ -234,7 +234,7 @@ class SinkEngineFaultsTest {
 
     walk.put(List.of(Records.raw(ORDERS_0, 0, null)));
 
-    assertThat(reporter.errors.get(0)).hasMessageContaining("null_value");
+    assertThat(reporter.errors.getFirst()).hasMessageContaining("null_value");
     assertThat(walk.committable(ORDERS_0)).isEqualTo(1);
   }
 

@@ -80,19 +80,19 @@ class DeadLetterTaskTest {
     List<SourceRecord> letters = send("no JSON");
 
     assertThat(letters).hasSize(1);
-    assertThat(letters.get(0).key() != null).isEqualTo(policy.contains("compact"));
-    assertThat(letters.get(0).key()).isEqualTo(header(letters.get(0), "bq-error-id"));
+    assertThat(letters.getFirst().key() != null).isEqualTo(policy.contains("compact"));
+    assertThat(letters.getFirst().key()).isEqualTo(header(letters.getFirst(), "bq-error-id"));
     assertSettledOnceAcknowledged();
   }
 
   @Test
   void aDeadLetterThatKafkaRefusesWithoutAKeyGetsOne() throws Exception {
     add(new ParseJson<>(), Map.of());
-    assertThat(send("no JSON").get(0).key()).isNull();
+    assertThat(send("no JSON").getFirst().key()).isNull();
 
-    refuse(sent.remove(0));
+    refuse(sent.removeFirst());
 
-    assertThat(poll().get(0).key()).isNotNull();
+    assertThat(poll().getFirst().key()).isNotNull();
     assertSettledOnceAcknowledged();
   }
 
@@ -231,9 +231,9 @@ class DeadLetterTaskTest {
     task.start(settings);
     poll();
 
-    refuse(sent.get(0));
+    refuse(sent.getFirst());
 
-    assertThat(sent.get(0).polled().sourceOffset().get("next")).isEqualTo(7L);
+    assertThat(sent.getFirst().polled().sourceOffset().get("next")).isEqualTo(7L);
     assertThatThrownBy(task::pollOnce).hasMessageContaining("no dead letter could take its place");
   }
 
@@ -243,7 +243,7 @@ class DeadLetterTaskTest {
     send("a body that is longer than an address");
 
     task.commitRecord(
-        sent.get(0).polled(),
+        sent.getFirst().polled(),
         new RecordMetadata(new TopicPartition("orders", 0), 0, 0, 0, 0, "[B@7b4ceb".length()));
 
     assertThatThrownBy(task::pollOnce).hasMessageContaining("the Java toString()");

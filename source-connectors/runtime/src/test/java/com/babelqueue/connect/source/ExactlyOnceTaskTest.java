@@ -94,7 +94,7 @@ class ExactlyOnceTaskTest {
     task.start(
         TestSourceConfig.settings(
             "exactly.once.support", "required", "transforms", transforms, "kafka.key", key));
-    SourceRecord record = task.pollSome().get(0);
+    SourceRecord record = task.pollSome().getFirst();
     assertThat(record.sourceOffset().get("messages")).isNotEqualTo("");
     task.commitRecord(record, IN_KAFKA);
 
@@ -138,7 +138,7 @@ class ExactlyOnceTaskTest {
             "max.in.flight.bytes",
             bytes));
 
-    String messages = (String) task.pollSome().get(0).sourceOffset().get("messages");
+    String messages = (String) task.pollSome().getFirst().sourceOffset().get("messages");
 
     assertThat(!messages.isEmpty()).isEqualTo(named);
   }
@@ -151,7 +151,7 @@ class ExactlyOnceTaskTest {
     List<SourceRecord> records = task.pollSome();
 
     // Without transactions the producer's thread reports records.
-    Thread producer = new Thread(() -> task.commitRecord(records.get(0), IN_KAFKA));
+    Thread producer = new Thread(() -> task.commitRecord(records.getFirst(), IN_KAFKA));
     producer.start();
     producer.join();
 

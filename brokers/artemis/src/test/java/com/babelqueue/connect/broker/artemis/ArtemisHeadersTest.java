@@ -43,7 +43,7 @@ class ArtemisHeadersTest {
     facade.setApplicationProperty("list", List.of(new Binary(new byte[] {-1}), new int[] {1}));
     facade.setUserIdBytes(new byte[] {-1});
 
-    assertThat(NativeText.of(ArtemisHeaders.read(message).get(0).value()))
+    assertThat(NativeText.of(ArtemisHeaders.read(message).getFirst().value()))
         .isEqualTo("[\"/w==\",[1]]");
     assertThat(metadata("artemis.user.id")).containsExactly("/w==");
   }

@@ -246,7 +246,7 @@ class AmqpValuesTest {
         KafkaHeaders.write(head, KafkaHeaders.Bytes.TEXT, true).stream()
             .map(header -> new NativeHeader(header.name(), NativeText.of(header.value())))
             .toList();
-    return KafkaHeaders.read(written).headers().get(0).value();
+    return KafkaHeaders.read(written).headers().getFirst().value();
   }
 
   @ParameterizedTest
@@ -257,7 +257,7 @@ class AmqpValuesTest {
             new NativeHeader("price", HexFormat.of().parseHex("31803039")),
             new NativeHeader("mq_types", "{\"price\":\"bytes:decimal32\"}"));
 
-    Object price = KafkaHeaders.read(record).headers().get(0).value();
+    Object price = KafkaHeaders.read(record).headers().getFirst().value();
 
     assertThat(values.isProperty(price)).isTrue();
     assertThat(values.amqp(price)).isEqualTo(new Decimal32((99 << 23) | 12_345));

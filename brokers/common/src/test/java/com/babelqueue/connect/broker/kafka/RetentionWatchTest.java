@@ -169,7 +169,7 @@ class RetentionWatchTest {
         () -> {
           write(1);
           try (TopicReader reader = kafka.reader(partition.topic())) {
-            return reader.read(1, LIMIT).get(0).offset() > 0;
+            return reader.read(1, LIMIT).getFirst().offset() > 0;
           }
         });
     start("classic", "earliest", 0);

@@ -109,6 +109,6 @@ class KafkaHeadersGoldenTest {
         KafkaHeaders.write(
             new MessageHead(properties, List.of()), KafkaHeaders.Bytes.UNCHANGED, true);
     assertThat(KafkaHeaders.read(headers).properties()).isEqualTo(properties);
-    return kind.name() + "=" + headers.get(0).value();
+    return kind.name() + "=" + headers.getFirst().value();
   }
 }

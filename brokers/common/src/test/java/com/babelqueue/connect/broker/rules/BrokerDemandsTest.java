@@ -32,7 +32,7 @@ class BrokerDemandsTest {
 
   private static void assertRefusedInValidationOnly(String words, String setting, String said) {
     assertThat(refusals(words)).extracting(Finding::setting).containsExactly(setting);
-    assertThat(refusals(words).get(0).line()).contains(said);
+    assertThat(refusals(words).getFirst().line()).contains(said);
     assertThatCode(() -> DemandRules.enforce(connector(words))).doesNotThrowAnyException();
   }
 
@@ -52,7 +52,7 @@ class BrokerDemandsTest {
           """)
   void demandsAChoiceAndNamesTheValueThatAppliedSoFar(String words, String setting, String value) {
     assertRefusedInValidationOnly(words, setting, setting + " must be set");
-    assertThat(refusals(words).get(0).line())
+    assertThat(refusals(words).getFirst().line())
         .containsPattern("without the setting( used|,) " + value);
     assertThat(refusals(words + " " + setting + "=" + value)).isEmpty();
   }

@@ -47,7 +47,7 @@ class DemandRulesTest {
 
   private static String error(String words) {
     assertThat(refusals(words)).hasSize(1);
-    return refusals(words).get(0).line();
+    return refusals(words).getFirst().line();
   }
 
   @ParameterizedTest

@@ -38,7 +38,7 @@ class GroupRulesTest {
     String found =
         GroupRules.ofSink(
                 sink, sessions ? "q" : null, new GroupRules.Sample(10, ungrouped, keyless))
-            .filter(any -> GroupRules.needsSample(sink, sessions))
+            .filter(_ -> GroupRules.needsSample(sink, sessions))
             .map(finding -> finding.kind() + " " + finding.line())
             .orElse("");
 

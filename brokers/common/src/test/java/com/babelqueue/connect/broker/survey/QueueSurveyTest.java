@@ -61,6 +61,6 @@ class QueueSurveyTest {
 
     survey.suggest("a listing", () -> List.of("orders", "queue:default", "shard-1", "hours"));
 
-    assertThat(survey.result().queues().get(0).similar).isEqualTo(similar);
+    assertThat(survey.result().queues().getFirst().similar).isEqualTo(similar);
   }
 }

@@ -113,7 +113,7 @@ class MissingLinesTest {
     "ReinjectSink topics=a.dlq mode=redrive, message.format"
   })
   void listsAChoiceWithoutFillingItIn(String words, String key) {
-    assertThat(errors(words).get(0)).contains("\"key.converter\"").endsWith(key + ".");
+    assertThat(errors(words).getFirst()).contains("\"key.converter\"").endsWith(key + ".");
     assertThat(lines(errors(words))).doesNotContainKey(key);
   }
 
@@ -139,7 +139,7 @@ class MissingLinesTest {
     "SqsSink, consumer.override.isolation.level"
   })
   void marksClientOverridesAsOptional(String words, String key) {
-    String[] parts = errors(words).get(0).split("Optional", -1);
+    String[] parts = errors(words).getFirst().split("Optional", -1);
 
     assertThat(parts[0]).doesNotContain(".override.");
     assertThat(parts[1]).contains(key).doesNotContain("converter");
@@ -155,7 +155,7 @@ class MissingLinesTest {
     assertThat(ofSource).anyMatch(error -> error.startsWith("kafka.key must be set"));
     assertThat(lines(errors(connector("ServiceBusSink topics=a"), () -> true)))
         .containsEntry("servicebus.session.id", "${key}");
-    assertThat(errors("ServiceBusSink topics=a").get(0)).contains("servicebus.session.id=${key}");
+    assertThat(errors("ServiceBusSink topics=a").getFirst()).contains("servicebus.session.id=${key}");
   }
 
   @Test

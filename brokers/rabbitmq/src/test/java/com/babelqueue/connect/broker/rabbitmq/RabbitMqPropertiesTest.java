@@ -47,7 +47,7 @@ class RabbitMqPropertiesTest {
         RabbitMqProperties.FIELDS.write(
             new MessageHead(MessageProperties.NONE, List.of(new NativeHeader("deep", deep))));
 
-    assertThat(written.headers().get(0).value()).isInstanceOf(String.class);
+    assertThat(written.headers().getFirst().value()).isInstanceOf(String.class);
     assertThat(RabbitMqProperties.FIELDS.read(written).headers())
         .containsExactly(new NativeHeader("deep", deep));
   }

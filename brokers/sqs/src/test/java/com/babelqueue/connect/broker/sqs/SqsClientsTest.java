@@ -164,12 +164,12 @@ class SqsClientsTest {
             .isInstanceOf(BrokerException.class);
       }
 
-      assertThat(sts.requests().get(0).getFirst("Authorization"))
+      assertThat(sts.requests().getFirst().getFirst("Authorization"))
           .contains("Credential=AKID/")
           .contains("/us-east-1/sts/");
-      assertThat(sts.requests().get(0).getFirst("X-Amz-Security-Token")).isEqualTo("CANARY-TOKEN");
-      assertThat(aws.requests().get(0).getFirst("Authorization")).contains("Credential=ASIAROLE/");
-      assertThat(aws.requests().get(0).getFirst("X-Amz-Security-Token"))
+      assertThat(sts.requests().getFirst().getFirst("X-Amz-Security-Token")).isEqualTo("CANARY-TOKEN");
+      assertThat(aws.requests().getFirst().getFirst("Authorization")).contains("Credential=ASIAROLE/");
+      assertThat(aws.requests().getFirst().getFirst("X-Amz-Security-Token"))
           .isEqualTo("CANARY-ROLE-TOKEN");
       assertThat(log.events()).isPositive();
       assertThat(log.lines()).allMatch(SqsClientsTest::isSilencedInPlugins);
@@ -190,7 +190,7 @@ class SqsClientsTest {
       assertThatThrownBy(() -> clients.resolve(SqsQueue.parse(Settings.QUEUES, "orders")))
           .isInstanceOf(BrokerException.class);
 
-      assertThat(aws.requests().get(0).getFirst("Authorization")).contains("/eu-north-1/sqs/");
+      assertThat(aws.requests().getFirst().getFirst("Authorization")).contains("/eu-north-1/sqs/");
     }
   }
 

@@ -118,7 +118,7 @@ public final class BareLoopMain {
       do {
         records = consumer.poll(Duration.ofMillis(100)).records(partition);
       } while (records.isEmpty());
-      headers = new RecordHeaders(records.get(0).headers());
+      headers = new RecordHeaders(records.getFirst().headers());
     }
   }
 

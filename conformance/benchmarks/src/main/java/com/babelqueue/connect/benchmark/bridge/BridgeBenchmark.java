@@ -340,7 +340,7 @@ public final class BridgeBenchmark {
   }
 
   private void add(Question question, Result result) {
-    results.computeIfAbsent(question, any -> new ArrayList<>()).add(result);
+    results.computeIfAbsent(question, _ -> new ArrayList<>()).add(result);
     folder.write(question, options.run(broker), options.words(broker), results.get(question));
     System.out.printf(
         Locale.ROOT,

@@ -241,7 +241,7 @@ final class CircleBenchmark {
   private void report(List<Contender> all, Load load, int millis, boolean forThePage) {
     String name = options.run(broker);
     String condition = load.size() + (millis == 0 ? "" : ", round trip " + millis + " ms");
-    Contender own = all.get(0);
+    Contender own = all.getFirst();
     if (forThePage) {
       double rate = own.median(Interval::rate);
       Map<String, Double> more = own.figures();

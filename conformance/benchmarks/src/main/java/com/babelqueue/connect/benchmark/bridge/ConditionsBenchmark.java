@@ -49,7 +49,7 @@ final class ConditionsBenchmark {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(options.minute());
     for (int i = 0; i == 0 || System.nanoTime() - end < 0; i++) {
       for (String direction : options.directions()) {
-        cold.computeIfAbsent(direction, any -> new ArrayList<>())
+        cold.computeIfAbsent(direction, _ -> new ArrayList<>())
             .add(worker.step(direction, "cold-" + direction + i));
       }
     }

@@ -48,7 +48,7 @@ record DistantKafkaBenchmark(
         List<DistantSetup> setups = new ArrayList<>();
         for (int millis : options.kafkaDistances()) {
           // The broker's buffers make no difference nearby.
-          if (millis > 0 || buffers.equals(options.buffers().get(0))) {
+          if (millis > 0 || buffers.equals(options.buffers().getFirst())) {
             settings.forEach((label, own) -> {
               int untimed = untimedBytes(direction, label, own, millis, buffers) / bytes;
               Pace pace = pace(load);
@@ -136,7 +136,7 @@ record DistantKafkaBenchmark(
               + (setup.label().equals(INIT) ? "" : ", with " + setup.label());
       results.accept(
           direction.equals("source") ? Question.PRODUCER : Question.KAFKA_DISTANCE,
-          new Alternation(setup.moves(), setups.get(0).moves())
+          new Alternation(setup.moves(), setups.getFirst().moves())
               .withCpu(options.run(broker) + " " + direction, condition, EXAMPLE, null));
     }
   }

@@ -50,7 +50,7 @@ final class ExampleBenchmark {
     Map<Integer, List<Move>> runs = new HashMap<>();
     for (int i = 0; i < options.rounds() * TASKS.size(); i++) {
       int tasks = TASKS.get(Alternation.sideAt(i, TASKS.size()));
-      runs.computeIfAbsent(tasks, any -> new ArrayList<>())
+      runs.computeIfAbsent(tasks, _ -> new ArrayList<>())
           .add(
               Alternation.run(
                   stage.connectorSource(queues, tasks), "tasks" + tasks + "-" + i, messages));

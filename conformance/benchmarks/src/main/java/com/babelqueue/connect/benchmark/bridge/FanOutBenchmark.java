@@ -91,7 +91,7 @@ final class FanOutBenchmark {
     for (int i = 0; i < options.rounds() * sides.size(); i++) {
       String side = sides.get(Alternation.sideAt(i, sides.size()));
       moves
-          .computeIfAbsent(side, any -> new ArrayList<>())
+          .computeIfAbsent(side, _ -> new ArrayList<>())
           .add(Alternation.run(side(target, overrides.get(side)), run + "-" + i, pace.messages()));
     }
     for (String side : sides.subList(1, sides.size())) {

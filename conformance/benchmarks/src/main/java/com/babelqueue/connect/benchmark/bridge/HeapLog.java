@@ -73,7 +73,7 @@ final class HeapLog implements AutoCloseable {
   /** Whether a pause or a concurrent cycle has begun and not ended, by the end of the log. */
   boolean isCollecting() {
     List<String> lines = lines();
-    if (!lines.isEmpty() && lines.get(lines.size() - 1).contains("[gc,start")) {
+    if (!lines.isEmpty() && lines.getLast().contains("[gc,start")) {
       return true;
     }
     // A cycle's first line ends with its name, and its last with its duration.

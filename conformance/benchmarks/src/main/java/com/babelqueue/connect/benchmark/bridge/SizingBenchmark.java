@@ -62,7 +62,7 @@ final class SizingBenchmark {
         add(IntStream.range(running, pairs).mapToObj(SizingBenchmark::pair).toList());
         running = pairs;
         // A message through each pair shows that all have started.
-        IntStream.range(0, pairs).forEach(any -> send(producer, pairs));
+        IntStream.range(0, pairs).forEach(_ -> send(producer, pairs));
         topics.arrivals(ARRIVALS, sent.get()).watch(worker.pid(), worker::checkHealth);
         // Pools keep the threads of a start for half a minute.
         results.accept(row(name, pairs, "idle", options.minute() / 2, options.minute() / 2));

@@ -328,8 +328,8 @@ final class Stage implements AutoCloseable {
                   run,
                   crossing.arrived(),
                   crossing.count(),
-                  broker.ready(full.get(0)),
-                  broker.unsettled(full.get(0)));
+                  broker.ready(full.getFirst()),
+                  broker.unsettled(full.getFirst()));
             });
     learn("learn-source", run, load);
     queues.awaitSettled(full);

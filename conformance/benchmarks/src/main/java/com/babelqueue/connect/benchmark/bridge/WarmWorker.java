@@ -37,7 +37,7 @@ final class WarmWorker {
   /** One more run of a direction, which thereby counts as warm. */
   Move step(String direction, String run) throws Exception {
     return paces
-        .computeIfAbsent(direction, any -> new Pace(options.seconds(), options.messages()))
+        .computeIfAbsent(direction, _ -> new Pace(options.seconds(), options.messages()))
         .step(usual(direction), run);
   }
 

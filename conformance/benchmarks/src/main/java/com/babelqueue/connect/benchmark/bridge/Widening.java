@@ -56,6 +56,6 @@ record Widening(int underWay, Pace pace) {
 
   /** The loop at this width, which moves as many messages as it needs to be measured. */
   Side atBest(IntFunction<Side> loop) {
-    return (run, any) -> loop.apply(underWay).move(run, pace.messages());
+    return (run, _) -> loop.apply(underWay).move(run, pace.messages());
   }
 }

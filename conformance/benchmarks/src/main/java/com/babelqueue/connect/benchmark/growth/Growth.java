@@ -43,7 +43,7 @@ public record Growth(String subject, String dimension, Need need, int usual, Lis
         "%-36s %-22s %11.1f us  x%-6.1f x%-6.1f %s%s%n",
         subject,
         usual + " " + dimension,
-        micros.get(0),
+        micros.getFirst(),
         ratio(1),
         ratio(2),
         need.name().toLowerCase(Locale.ROOT),

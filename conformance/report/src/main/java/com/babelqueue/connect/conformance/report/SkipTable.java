@@ -34,7 +34,7 @@ final class SkipTable {
     for (TestResult skip : skips) {
       Matcher remedy = REMEDY.matcher(skip.reason());
       if (remedy.find()) {
-        byCommand.computeIfAbsent(remedy.group(1), any -> new ArrayList<>()).add(skip);
+        byCommand.computeIfAbsent(remedy.group(1), _ -> new ArrayList<>()).add(skip);
       }
     }
     StringBuilder lines =

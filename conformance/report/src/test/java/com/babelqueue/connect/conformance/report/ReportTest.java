@@ -26,7 +26,7 @@ class ReportTest {
   }
 
   private CaseRow row(String name, CaseResult... results) throws IOException {
-    return report(results).suites().get(0).rows().stream()
+    return report(results).suites().getFirst().rows().stream()
         .filter(row -> row.name().equals(name))
         .findFirst()
         .orElseThrow();
@@ -36,11 +36,11 @@ class ReportTest {
   void listsEveryCaseOfASuiteWhetherItRanOrNot() throws IOException {
     Report report = report(result("gate", "gone", UNIT, "m", FAILED));
 
-    assertThat(report.suites().get(0).rows())
+    assertThat(report.suites().getFirst().rows())
         .extracting(CaseRow::name)
         .containsExactly("a", "b", "c", "x|<y>");
     assertThat(report.counts()).isEqualTo(new Counts(4, 0, 0, 0, 0, 0, 0, 4));
-    assertThat(report.suites().get(0).rows())
+    assertThat(report.suites().getFirst().rows())
         .allSatisfy(row -> assertThat(row.reason()).contains("unit: no module ran it"));
     assertThat(report.isGood()).isTrue();
   }
@@ -101,7 +101,7 @@ class ReportTest {
             result("gate", "a", UNIT, "m", PASSED));
 
     assertThat(report.unknownBlocks()).isEqualTo(1);
-    assertThat(report.suites().get(0).unknownBlocks()).containsExactly("gate");
+    assertThat(report.suites().getFirst().unknownBlocks()).containsExactly("gate");
     assertThat(report.isGood()).isFalse();
   }
 

@@ -53,7 +53,7 @@ class SupportMatrixTest {
   private static String version(String file, String before) throws IOException {
     List<String> found = find(file, Pattern.quote(before) + MAJOR_MINOR);
     assertThat(found).as("versions after '%s' in %s", before, file).hasSize(1);
-    return found.get(0);
+    return found.getFirst();
   }
 
   private static List<String> find(String file, String regex) throws IOException {

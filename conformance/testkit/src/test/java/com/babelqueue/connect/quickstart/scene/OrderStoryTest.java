@@ -46,18 +46,18 @@ class OrderStoryTest {
         .sendDeliveredInVain(
             sender, () -> assertThat(bodies).hasSize(1), "given back", announced::add);
 
-    assertThat(announced.get(0).what()).isEqualTo("given back, so bq-attempts is 1");
-    assertThat(announced.get(0).body()).contains("\"attempts\":0");
-    assertThat(announced.get(0).headers()).containsEntry("bq-attempts", "1");
+    assertThat(announced.getFirst().what()).isEqualTo("given back, so bq-attempts is 1");
+    assertThat(announced.getFirst().body()).contains("\"attempts\":0");
+    assertThat(announced.getFirst().headers()).containsEntry("bq-attempts", "1");
   }
 
   @Test
   void traceTravelsBesideOneEnvelope() {
     new OrderStory("redis", "orders").sendRest(sender, "a frame", announced::add);
 
-    assertThat(announced.get(0).what()).isEqualTo("with a traceparent in a frame");
-    assertThat(headers.get(0)).containsOnlyKeys("traceparent");
-    assertThat(announced.get(0).headers()).containsAllEntriesOf(headers.get(0));
+    assertThat(announced.getFirst().what()).isEqualTo("with a traceparent in a frame");
+    assertThat(headers.getFirst()).containsOnlyKeys("traceparent");
+    assertThat(announced.getFirst().headers()).containsAllEntriesOf(headers.getFirst());
     assertThat(headers.subList(1, headers.size())).allSatisfy(none -> assertThat(none).isEmpty());
   }
 

@@ -58,7 +58,7 @@ class ArtemisDestinationTest extends SenderFixture {
 
     deliver(probe(Envelopes.of(1)));
 
-    Message message = broker.takeMessages(queue, 1, LIMIT).get(0);
+    Message message = broker.takeMessages(queue, 1, LIMIT).getFirst();
     assertThat(message.getJMSPriority()).isEqualTo(7);
     assertThat(message.getJMSExpiration()).isPositive();
   }

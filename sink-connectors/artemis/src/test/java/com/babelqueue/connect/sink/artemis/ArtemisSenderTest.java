@@ -220,7 +220,7 @@ class ArtemisSenderTest extends SenderFixture {
                 .delay(Duration.ofMillis(50))
                 .build()));
 
-    Message due = broker.takeMessages(queue, 1, LIMIT).get(0);
+    Message due = broker.takeMessages(queue, 1, LIMIT).getFirst();
     assertThat(due.getJMSExpiration() - due.getJMSDeliveryTime()).isEqualTo(600_000);
   }
 

@@ -117,7 +117,7 @@ class ClassicSenderTest {
 
     assertThat(sent.outcome(LIMIT).kind()).isEqualTo(Kind.SENT);
     sender.close();
-    Message received = broker.takeMessages("ordinary", 1, LIMIT).get(0);
+    Message received = broker.takeMessages("ordinary", 1, LIMIT).getFirst();
     MessageHead read =
         ArtemisProperties.FIELDS.read(
             new MessageHead(
@@ -147,7 +147,7 @@ class ClassicSenderTest {
                       .delay(Duration.ofSeconds(8))
                       .build())));
 
-      assertThat(broker.take("late", 1, LIMIT).get(0).text()).isEqualTo(Envelopes.of(1));
+      assertThat(broker.take("late", 1, LIMIT).getFirst().text()).isEqualTo(Envelopes.of(1));
     }
   }
 

@@ -416,7 +416,7 @@ class NamedQueueTest {
       broker.deleteQueue(named("@moving"));
       create("@new", "@moving", "ANYCAST");
 
-      routes.find(names.get(0), later);
+      routes.find(names.getFirst(), later);
       routes.endLookups();
 
       for (String name : names) {

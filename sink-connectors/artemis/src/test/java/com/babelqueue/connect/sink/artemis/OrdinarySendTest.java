@@ -108,7 +108,7 @@ class OrdinarySendTest extends SenderFixture {
     open(RAW);
     deliver(ofKind(BodyKind.AMQP, hex));
 
-    assertThat(received(1).get(0).getBody(byte[].class)).isEqualTo(HexFormat.of().parseHex(hex));
+    assertThat(received(1).getFirst().getBody(byte[].class)).isEqualTo(HexFormat.of().parseHex(hex));
   }
 
   @ParameterizedTest
@@ -130,7 +130,7 @@ class OrdinarySendTest extends SenderFixture {
             with(MessageProperty.CONTENT_TYPE, type)
                 .set(MessageProperty.CONTENT_ENCODING, encoding)));
 
-    assertThat(received(1).get(0)).isInstanceOf(text ? TextMessage.class : BytesMessage.class);
+    assertThat(received(1).getFirst()).isInstanceOf(text ? TextMessage.class : BytesMessage.class);
   }
 
   @ParameterizedTest
@@ -149,7 +149,7 @@ class OrdinarySendTest extends SenderFixture {
             .toArray(NativeHeader[]::new);
     deliver(raw(queue, new byte[] {'a'}, with(MessageProperty.CONTENT_TYPE, type), headers));
 
-    assertThat(received(1).get(0).getStringProperty("_AMQ_CONTENT_TYPE")).isEqualTo(sent);
+    assertThat(received(1).getFirst().getStringProperty("_AMQ_CONTENT_TYPE")).isEqualTo(sent);
   }
 
   @Test
@@ -170,7 +170,7 @@ class OrdinarySendTest extends SenderFixture {
     open(RAW);
     deliver(raw(queue, new byte[0], with(MessageProperty.REPLY_TO, "topic://replies")));
 
-    Message received = received(1).get(0);
+    Message received = received(1).getFirst();
     assertThat(((Topic) received.getJMSReplyTo()).getTopicName()).isEqualTo("replies");
     assertThat(
             ArtemisProperties.read(received, Clock.systemUTC())
@@ -192,7 +192,7 @@ class OrdinarySendTest extends SenderFixture {
     deliver(
         raw(queue, new byte[0], with(MessageProperty.PRIORITY, 9).set(MessageProperty.TTL_MS, 1L)));
 
-    Message received = received(1).get(0);
+    Message received = received(1).getFirst();
     assertThat(received.getJMSPriority()).isEqualTo(4);
     assertThat(received.getJMSExpiration()).isGreaterThan(System.currentTimeMillis());
   }
@@ -248,7 +248,7 @@ class OrdinarySendTest extends SenderFixture {
         value(
             BodyKind.MAP, Map.of("price", new LabeledValue("decimal64", new BigDecimal("19.99")))));
 
-    assertThat(((MapMessage) received(1).get(0)).getObject("price"))
+    assertThat(((MapMessage) received(1).getFirst()).getObject("price"))
         .isEqualTo(new Decimal64((396L << 53) | 1_999));
   }
 
@@ -263,7 +263,7 @@ class OrdinarySendTest extends SenderFixture {
     open(Map.of("message.format", "raw", "artemis.core.message.ids", setting));
     deliver(raw(queue, new byte[0], with(MessageProperty.ID, id)));
 
-    assertThat(received(1).get(0).getJMSMessageID()).isEqualTo(seenOverAmqp);
+    assertThat(received(1).getFirst().getJMSMessageID()).isEqualTo(seenOverAmqp);
   }
 
   @Test
@@ -280,7 +280,7 @@ class OrdinarySendTest extends SenderFixture {
             MessageProperties.builder().bodyValue(BodyKind.MAP, Map.of("a", ""))));
 
     assertThat(id.outcome(LIMIT).reason()).isEqualTo("invalid_message");
-    assertThat(received(1).get(0).getBody(String.class)).isEqualTo(json);
+    assertThat(received(1).getFirst().getBody(String.class)).isEqualTo(json);
   }
 
   static NativeHeader[] ofEveryType() {

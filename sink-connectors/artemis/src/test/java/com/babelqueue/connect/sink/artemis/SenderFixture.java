@@ -78,7 +78,7 @@ abstract class SenderFixture {
 
   /** The next message. */
   NativeMessage take() throws Exception {
-    return broker.take(queue, 1, LIMIT).get(0);
+    return broker.take(queue, 1, LIMIT).getFirst();
   }
 
   List<String> takeBodies(int count) throws Exception {

@@ -297,6 +297,6 @@ class PulsarSenderTest extends SenderFixture {
     assertRejected(unfit, "schema");
     List<Message<byte[]>> arrived = take(2);
     assertThat(bodies(arrived)).isEqualTo(Envelopes.range(0, 2));
-    assertThat(arrived.get(0).getSchemaVersion()).isNotEmpty();
+    assertThat(arrived.getFirst().getSchemaVersion()).isNotEmpty();
   }
 }

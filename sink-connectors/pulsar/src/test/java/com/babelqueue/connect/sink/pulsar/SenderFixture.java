@@ -114,7 +114,7 @@ abstract class SenderFixture {
   }
 
   Message<byte[]> takeOne() throws Exception {
-    return take(1).get(0);
+    return take(1).getFirst();
   }
 
   List<Message<byte[]>> take(int count) throws Exception {

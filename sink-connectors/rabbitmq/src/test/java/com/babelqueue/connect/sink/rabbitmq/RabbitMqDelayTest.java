@@ -105,7 +105,7 @@ class RabbitMqDelayTest extends SenderFixture {
 
     send(probe);
 
-    GetResponse message = broker.receive(queue, 1, LIMIT).get(0);
+    GetResponse message = broker.receive(queue, 1, LIMIT).getFirst();
     assertThat(message.getBody()).asString(UTF_8).isEqualTo(Envelopes.of(1));
     assertThat(message.getProps().getType()).isEqualTo("urn:babel:orders:created");
     assertThat(message.getProps().getExpiration()).isNull();
@@ -292,7 +292,7 @@ class RabbitMqDelayTest extends SenderFixture {
     sendSixFromThreeTasks(onAmazonMq);
 
     assertThat(broker.ready(released)).isOne();
-    assertThat(broker.receive(released, 1, LIMIT).get(0).getProps().getHeaders())
+    assertThat(broker.receive(released, 1, LIMIT).getFirst().getProps().getHeaders())
         .containsEntry("x-delivery-count", 1L);
     assertThat(bodies(queue + ".delay.0600000", 6)).isEqualTo(Envelopes.range(0, 6));
   }
@@ -308,7 +308,7 @@ class RabbitMqDelayTest extends SenderFixture {
     sendFromANewTask(delayed(0, 600_000), delayed(1, 600_000));
 
     assertThat(broker.ready(queue + ".delay.0600000")).isEqualTo(3);
-    assertThat(broker.receive(queue + ".delay.600000", 1, LIMIT).get(0).getEnvelope().isRedeliver())
+    assertThat(broker.receive(queue + ".delay.600000", 1, LIMIT).getFirst().getEnvelope().isRedeliver())
         .isFalse();
   }
 

@@ -75,7 +75,7 @@ class RabbitMqRetryIT {
 
     stage.rest().put("full", settings);
 
-    ConsumerRecord<byte[], byte[]> first = read("full.retry.1", 1).get(0);
+    ConsumerRecord<byte[], byte[]> first = read("full.retry.1", 1).getFirst();
     assertThat(text(first.value())).contains(Envelopes.id(1)).endsWith("\"attempts\":1}");
     assertThat(first.key()).isEmpty();
     assertThat(header(first, "bq-attempts")).isEqualTo("1");
@@ -83,7 +83,7 @@ class RabbitMqRetryIT {
     assertThat(header(first, "bq-original-topic")).isEqualTo("full");
     assertThat(first.timestamp()).isGreaterThanOrEqualTo(before);
 
-    ConsumerRecord<byte[], byte[]> second = read("full.retry.2", 1).get(0);
+    ConsumerRecord<byte[], byte[]> second = read("full.retry.2", 1).getFirst();
     assertThat(text(second.value())).contains(Envelopes.id(2)).endsWith("\"attempts\":2}");
     assertThat(second.key()).isNull();
 
@@ -178,11 +178,11 @@ class RabbitMqRetryIT {
     stage.rest().put("bare", sink);
     stage.feed("bare", null, Envelopes.of(1), Map.of());
 
-    ConsumerRecord<byte[], byte[]> retry = read("bare.retry.1", 1).get(0);
+    ConsumerRecord<byte[], byte[]> retry = read("bare.retry.1", 1).getFirst();
     assertThat(text(retry.value())).isEqualTo(Envelopes.of(1));
     stage.feed(
         "bare", null, text(retry.value()), Map.of("bq-attempts", header(retry, "bq-attempts")));
-    assertThat(text(read("bare.dlq", 1).get(0).value())).isEqualTo(Envelopes.of(1));
+    assertThat(text(read("bare.dlq", 1).getFirst().value())).isEqualTo(Envelopes.of(1));
     stage.rest().delete("bare");
   }
 
@@ -200,7 +200,7 @@ class RabbitMqRetryIT {
   }
 
   private static void assertTaken(String body, int attempts) throws Exception {
-    GetResponse taken = broker.receive("loop", 1, LIMIT).get(0);
+    GetResponse taken = broker.receive("loop", 1, LIMIT).getFirst();
     assertThat(taken.getBody()).asString(UTF_8).isEqualTo(body);
     if (!body.equals(IN_THE_WAY)) {
       assertThat(taken.getProps().getHeaders()).containsEntry("x-attempts", attempts);
@@ -276,7 +276,7 @@ class RabbitMqRetryIT {
             reinjector, "topics", name + ".dlq", "mode", "redrive", "message.format", "babelqueue");
     if (returnTopic) {
       stage.rest().put(name + "-redrive", redrive);
-      assertThat(broker.receive(name, 1, LIMIT).get(0).getBody())
+      assertThat(broker.receive(name, 1, LIMIT).getFirst().getBody())
           .asString(UTF_8)
           .isEqualTo(Envelopes.of(1));
       read(name + ".return-to.full", 3);
@@ -484,7 +484,7 @@ class RabbitMqRetryIT {
     stage.rest().delete("prices");
 
     stage.rest().put("prices-shop", with(sink, "topics", "prices,prices.return-to.shop"));
-    assertThat(header(read("prices.retry.1", 1).get(0), "bq-sink"))
+    assertThat(header(read("prices.retry.1", 1).getFirst(), "bq-sink"))
         .startsWith("prices.return-to.shop:");
     stage.rest().delete("prices-shop");
   }
@@ -507,7 +507,7 @@ class RabbitMqRetryIT {
 
     stage.rest().put("old", sink);
 
-    ConsumerRecord<byte[], byte[]> letter = read("old.dlq", 1).get(0);
+    ConsumerRecord<byte[], byte[]> letter = read("old.dlq", 1).getFirst();
     assertThat(letter.timestamp()).isGreaterThanOrEqualTo(began);
     assertThat(header(letter, "bq-error-timestamp")).isEqualTo(Long.toString(old));
     assertThat(header(letter, "__connect.errors.offset")).isEqualTo("0");

@@ -86,7 +86,7 @@ class RabbitMqSenderTest extends SenderFixture {
     send(probe);
 
     assertThat(outcome(probe).kind()).isEqualTo(Kind.SENT);
-    GetResponse message = broker.receive(queue, 1, LIMIT).get(0);
+    GetResponse message = broker.receive(queue, 1, LIMIT).getFirst();
     assertThat(message.getBody()).isEqualTo(body);
     AMQP.BasicProperties properties = message.getProps();
     assertThat(properties.builder().headers(null).build())
@@ -153,7 +153,7 @@ class RabbitMqSenderTest extends SenderFixture {
 
     sender.send(List.of(probe));
 
-    var received = broker.receive(queue, 1, Duration.ofSeconds(30)).get(0).getProps();
+    var received = broker.receive(queue, 1, Duration.ofSeconds(30)).getFirst().getProps();
     // Java's client decodes with replacement.
     assertThat(received.getMessageId()).isEqualTo("a\ufffd");
     assertThat(received.getHeaders()).isNull();
@@ -179,7 +179,7 @@ class RabbitMqSenderTest extends SenderFixture {
 
     assertThat(kinds(routed)).containsOnly(Kind.SENT);
     assertThat(kinds(lost)).containsOnly(Kind.UNROUTABLE);
-    Outcome outcome = outcome(lost.get(0));
+    Outcome outcome = outcome(lost.getFirst());
     assertThat(outcome.reason()).isEqualTo("no_route");
     assertThat(outcome.detail()).contains("nowhere-");
     assertThat(bodies(queue, routed.size()))
@@ -319,7 +319,7 @@ class RabbitMqSenderTest extends SenderFixture {
     send(raw);
 
     assertThat(outcome(raw).kind()).isEqualTo(Kind.SENT);
-    GetResponse message = broker.receive(queue, 1, LIMIT).get(0);
+    GetResponse message = broker.receive(queue, 1, LIMIT).getFirst();
     assertThat(message.getBody()).isEqualTo("hello".getBytes(UTF_8));
     assertThat(message.getProps())
         .isEqualTo(

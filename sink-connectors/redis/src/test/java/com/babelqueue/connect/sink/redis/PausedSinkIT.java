@@ -64,7 +64,7 @@ class PausedSinkIT {
       for (String body : bodies) {
         byte[] bytes = body.getBytes(UTF_8);
         int partition = writer.write("orders", bytes, bytes, List.of()).partition();
-        byPartition.computeIfAbsent(partition, any -> new ArrayList<>()).add(body);
+        byPartition.computeIfAbsent(partition, _ -> new ArrayList<>()).add(body);
       }
       Await.until(
           "the sink has read all that it can",

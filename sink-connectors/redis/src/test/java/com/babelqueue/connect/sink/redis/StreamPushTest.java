@@ -46,7 +46,7 @@ class StreamPushTest {
     try (OpenSender sender = open("fields")) {
       sender.send(probe("fields", 1, new NativeHeader("body", "mine"), new NativeHeader("a", "b")));
 
-      NativeMessage message = broker.take("fields", 1, Duration.ofMinutes(1)).get(0);
+      NativeMessage message = broker.take("fields", 1, Duration.ofMinutes(1)).getFirst();
       assertThat(message.body()).asString(UTF_8).isEqualTo(envelope(1));
       assertThat(message.headers()).isEqualTo(Map.of("mq_header_body", "mine", "a", "b"));
     }

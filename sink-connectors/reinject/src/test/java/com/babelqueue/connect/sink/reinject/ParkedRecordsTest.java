@@ -138,7 +138,7 @@ class ParkedRecordsTest {
     parked.write();
 
     assertThat(writer.openValues()).containsExactly("i@0");
-    assertThat(writer.open.get(0).record().topic()).isEqualTo("invoices");
+    assertThat(writer.open.getFirst().record().topic()).isEqualTo("invoices");
     assertThat(writer.begun).as("orders is tried once, not by every partition").isEqualTo(2);
     parked.write();
     assertThat(writer.begun).as("not before the backoff is over").isEqualTo(2);

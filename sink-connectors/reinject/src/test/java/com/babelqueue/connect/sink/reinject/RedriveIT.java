@@ -130,7 +130,7 @@ class RedriveIT {
     try (LogCapture log = LogCapture.of("The redrive is over")) {
       cluster.run("customers-redrive", settings("customers.dlq"));
       Await.until("the redrive is over", LIMIT, () -> !log.lines().isEmpty());
-      assertThat(log.lines().get(0)).contains("1 for a compacted topic", "redrive.overwrite=true");
+      assertThat(log.lines().getFirst()).contains("1 for a compacted topic", "redrive.overwrite=true");
       assertThat(cluster.readToEnd("customers")).isEmpty();
 
       cluster.write("customers.dlq", KEY, dead("failed"));
@@ -180,7 +180,7 @@ class RedriveIT {
     try (LogCapture log = LogCapture.of("A dry run is over")) {
       cluster.run("dry-run", settings);
       Await.until("the dry run says that it is over", LIMIT, () -> !log.lines().isEmpty());
-      assertThat(log.lines().get(0)).contains("would redrive 1 dead letters");
+      assertThat(log.lines().getFirst()).contains("would redrive 1 dead letters");
     }
     assertThat(cluster.readToEnd("dry")).isEmpty();
     assertThat(cluster.readToEnd("dry.dlq")).hasSize(2);

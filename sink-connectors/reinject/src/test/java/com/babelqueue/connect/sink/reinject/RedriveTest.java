@@ -207,9 +207,9 @@ class RedriveTest {
         new RedriveTarget("", Set.of(), false, time, false),
         parcel(0, alive("u")));
 
-    assertThat(written.get(0).timestamp())
+    assertThat(written.getFirst().timestamp())
         .isEqualTo(shift == null ? null : CREATED + shift.toMillis());
-    assertThat(ScriptedWriter.text(written.get(0))).contains("\"created_at\":" + CREATED);
+    assertThat(ScriptedWriter.text(written.getFirst())).contains("\"created_at\":" + CREATED);
   }
 
   @Test
@@ -310,7 +310,7 @@ class RedriveTest {
         new RedriveTarget("repaired", Set.of("orders"), false, RedriveTime.AUTO, false),
         parcel(0, dead("failed", "u")));
 
-    assertThat(written.get(0).topic()).isEqualTo("repaired");
+    assertThat(written.getFirst().topic()).isEqualTo("repaired");
   }
 
   @ParameterizedTest
@@ -355,8 +355,8 @@ class RedriveTest {
         OWN_TOPIC,
         raw,
         parcel(1, alive("u")).header("mq_id", "the envelope has it").header("mq_priority", "2"));
-    assertThat(written.get(0).value()).isEqualTo(body);
-    assertThat(written.get(0).key()).isEmpty();
+    assertThat(written.getFirst().value()).isEqualTo(body);
+    assertThat(written.getFirst().key()).isEmpty();
     assertThat(headers(0)).containsExactly("n=1", "n=null");
     assertThat(headers(1)).endsWith("bq-attempts=0", "mq_priority=2");
   }

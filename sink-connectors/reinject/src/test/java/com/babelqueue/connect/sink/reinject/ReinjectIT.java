@@ -141,7 +141,7 @@ class ReinjectIT {
             });
     cluster.write("patient.retry.1", "late");
 
-    ConsumerRecord<byte[], byte[]> back = cluster.read("patient", 1).get(0);
+    ConsumerRecord<byte[], byte[]> back = cluster.read("patient", 1).getFirst();
 
     assertThat(text(back.value())).isEqualTo("late");
     assertThat(members("connect-patient-back")).isEqualTo(before);

@@ -121,7 +121,7 @@ abstract class SenderFixture {
   }
 
   ServiceBusReceivedMessage takeOne(String queue) throws InterruptedException {
-    return take(queue, 1).get(0);
+    return take(queue, 1).getFirst();
   }
 
   List<ServiceBusReceivedMessage> take(String queue, int count) throws InterruptedException {

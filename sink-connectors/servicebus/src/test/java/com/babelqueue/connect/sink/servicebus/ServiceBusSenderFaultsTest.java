@@ -90,7 +90,7 @@ class ServiceBusSenderFaultsTest extends SenderFixture {
 
     send(envelopes);
 
-    assertThat(envelopes.get(0).outcome(LIMIT).detail()).contains("servicebus.session.id=${key}");
+    assertThat(envelopes.getFirst().outcome(LIMIT).detail()).contains("servicebus.session.id=${key}");
   }
 
   /** All of them would be dead letters otherwise. */
@@ -120,7 +120,7 @@ class ServiceBusSenderFaultsTest extends SenderFixture {
     List<SendProbe> first = numbered("orders", 0, 3);
     send(first);
     assertThat(kinds(first)).containsOnly(Kind.REFUSED);
-    assertThat(first.get(0).outcome(LIMIT).reason()).isEqualTo(reason);
+    assertThat(first.getFirst().outcome(LIMIT).reason()).isEqualTo(reason);
     emulator.refuseSends("orders", null);
 
     // The engine made this call before it could know.
@@ -211,7 +211,7 @@ class ServiceBusSenderFaultsTest extends SenderFixture {
 
     send(probes);
 
-    assertThat(probes.get(0).outcome(LIMIT).kind()).isEqualTo(Kind.SENT);
+    assertThat(probes.getFirst().outcome(LIMIT).kind()).isEqualTo(Kind.SENT);
     assertThat(kinds(probes)).containsOnly(Kind.SENT);
   }
 
@@ -245,7 +245,7 @@ class ServiceBusSenderFaultsTest extends SenderFixture {
     send(probes);
 
     assertThat(kinds(probes.subList(0, 3))).containsOnly(Kind.REJECTED);
-    assertThat(probes.get(0).outcome(LIMIT).reason()).isEqualTo("destination");
+    assertThat(probes.getFirst().outcome(LIMIT).reason()).isEqualTo("destination");
     assertThat(kinds(probes.subList(3, 6))).containsOnly(Kind.SENT);
     assertThat(outcome(probe("nowhere", 4)).reason()).isEqualTo("destination");
     assertThat(losses).isEmpty();
@@ -464,7 +464,7 @@ class ServiceBusSenderFaultsTest extends SenderFixture {
 
     deliver(probe("orders", 0, new NativeHeader("h", text)), probe("orders", 1));
 
-    assertThat(take("orders", 2).get(0).getApplicationProperties()).containsEntry("h", text);
+    assertThat(take("orders", 2).getFirst().getApplicationProperties()).containsEntry("h", text);
   }
 
   @Test

@@ -61,7 +61,7 @@ class ServiceBusStandardTierIT {
     for (int i = 0; i < RECORDS; i++) {
       String key = "customer-" + i % KEYS;
       records.add(Stage.record(OUT, key.getBytes(UTF_8), Envelopes.of(i), Map.of()));
-      sent.computeIfAbsent(key, any -> new ArrayList<>()).add(Envelopes.of(i));
+      sent.computeIfAbsent(key, _ -> new ArrayList<>()).add(Envelopes.of(i));
     }
     stage.feed(records);
 
@@ -76,7 +76,7 @@ class ServiceBusStandardTierIT {
     Map<String, List<String>> back = new TreeMap<>();
     try (TopicReader reader = stage.kafka().reader(BACK)) {
       for (ConsumerRecord<byte[], byte[]> record : reader.read(RECORDS, Stage.LIMIT)) {
-        back.computeIfAbsent(text(record.key()), any -> new ArrayList<>())
+        back.computeIfAbsent(text(record.key()), _ -> new ArrayList<>())
             .add(text(record.value()));
       }
     }

@@ -56,11 +56,11 @@ class SqsAccountIT {
     try (LogCapture log = LogCapture.of("bytes, more than max.record.bytes")) {
       fixture.rest().put("default", source("default", "default"));
       Await.until("it is logged", ConnectFixture.LIMIT, () -> !log.lines().isEmpty());
-      assertThat(log.lines().get(0))
+      assertThat(log.lines().getFirst())
           .contains("WARN", "producer.override.max.request.size", "max.message.bytes");
     }
 
-    assertThat(Envelopes.number(fixture.records("default", 1).get(0))).isEqualTo(2);
+    assertThat(Envelopes.number(fixture.records("default", 1).getFirst())).isEqualTo(2);
     fixture.rest().delete("default");
   }
 
@@ -94,7 +94,7 @@ class SqsAccountIT {
     assertThat(broker.take("out", 3, ConnectFixture.LIMIT))
         .extracting(NativeMessage::text)
         .containsExactlyInAnyOrderElementsOf(bodies);
-    assertThat(fixture.records("large.dlq", 1).get(0).value()).hasSize(MIB);
+    assertThat(fixture.records("large.dlq", 1).getFirst().value()).hasSize(MIB);
     fixture.awaitEmpty("in");
     fixture.rest().delete("in");
     fixture.rest().delete("out");

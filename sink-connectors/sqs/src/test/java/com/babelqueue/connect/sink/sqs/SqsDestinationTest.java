@@ -83,7 +83,7 @@ class SqsDestinationTest {
       sender.send(probes);
 
       assertThat(OpenSender.kinds(probes)).containsExactly(Kind.REJECTED, Kind.SENT, Kind.REJECTED);
-      assertThat(probes.get(0).outcome(LIMIT).reason()).isEqualTo("destination");
+      assertThat(probes.getFirst().outcome(LIMIT).reason()).isEqualTo("destination");
       broker.createQueue("late");
       assertThat(sender.outcome(message("late")).kind())
           .as("SQS is not asked each time")

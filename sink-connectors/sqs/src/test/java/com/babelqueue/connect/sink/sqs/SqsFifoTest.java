@@ -57,7 +57,7 @@ class SqsFifoTest {
       assertThat(sender.outcome(message("ids.fifo")).kind()).isEqualTo(Kind.SENT);
       assertThat(sender.outcome(message("ids.fifo")).kind()).isEqualTo(Kind.SENT);
 
-      Message message = broker.consumer("ids.fifo").take(1, LIMIT).get(0);
+      Message message = broker.consumer("ids.fifo").take(1, LIMIT).getFirst();
       assertThat(message.attributes())
           .containsEntry(MessageSystemAttributeName.MESSAGE_GROUP_ID, "ids.fifo")
           .containsEntry(
@@ -98,7 +98,7 @@ class SqsFifoTest {
                   .kind())
           .isEqualTo(Kind.SENT);
 
-      Message message = broker.consumer("trace.fifo").take(1, LIMIT).get(0);
+      Message message = broker.consumer("trace.fifo").take(1, LIMIT).getFirst();
       assertThat(message.attributes())
           .containsEntry(MessageSystemAttributeName.AWS_TRACE_HEADER, trace);
       assertThat(message.messageAttributes()).doesNotContainKey("sqs.trace.header");
@@ -117,7 +117,7 @@ class SqsFifoTest {
               broker
                   .consumer("content.fifo")
                   .take(1, LIMIT)
-                  .get(0)
+                  .getFirst()
                   .attributes()
                   .get(MessageSystemAttributeName.MESSAGE_DEDUPLICATION_ID))
           .as("SHA-256 of the body")
@@ -212,7 +212,7 @@ class SqsFifoTest {
         OpenSender.to(broker, "nogroup.fifo", SqsSinkConfig.GROUP_ID.key(), BY_KEY)) {
       assertThat(sender.outcome(message("nogroup.fifo")).kind()).isEqualTo(Kind.SENT);
 
-      assertThat(broker.consumer("nogroup.fifo").take(1, LIMIT).get(0).attributes())
+      assertThat(broker.consumer("nogroup.fifo").take(1, LIMIT).getFirst().attributes())
           .containsEntry(MessageSystemAttributeName.MESSAGE_GROUP_ID, "nogroup.fifo");
     }
   }

@@ -74,7 +74,7 @@ class SqsSenderTest {
       assertThat(sender.outcome(message).kind()).isEqualTo(Kind.SENT);
       assertThat(sender.outcome(message).kind()).isEqualTo(Kind.SENT);
 
-      NativeMessage taken = broker.take("budget", 1, LIMIT).get(0);
+      NativeMessage taken = broker.take("budget", 1, LIMIT).getFirst();
       assertThat(taken.headers())
           .containsOnly(
               entry("a", new byte[] {0, (byte) 0xff}),
@@ -97,7 +97,7 @@ class SqsSenderTest {
       sender.outcome(message("seven", seven));
       sender.outcome(message("seven", seven));
 
-      Message taken = broker.consumer("seven").take(1, LIMIT).get(0);
+      Message taken = broker.consumer("seven").take(1, LIMIT).getFirst();
       assertThat(taken.messageAttributes()).containsKeys("a", "b", "c", "bq-packed");
       assertThat(PackedAttribute.unpack(taken).orElseThrow().headers())
           .extracting(NativeHeader::name)
@@ -135,7 +135,7 @@ class SqsSenderTest {
           .contains("300002 bytes");
       sender.outcome(OutboundMessage.to(queue, body, "t-0@1").raw(null));
 
-      assertThat(broker.consumer(queue).take(1, LIMIT).get(0).attributesAsStrings())
+      assertThat(broker.consumer(queue).take(1, LIMIT).getFirst().attributesAsStrings())
           .containsEntry(
               "MessageDeduplicationId", DigestedId.of("t-0@1 " + new String(body, ISO_8859_1)));
     }
@@ -186,7 +186,7 @@ class SqsSenderTest {
       assertThat(sender.outcome(OutboundMessage.to("raw", raw, "t-0@1")).kind())
           .isEqualTo(Kind.SENT);
 
-      Message message = broker.consumer("raw").take(1, LIMIT).get(0);
+      Message message = broker.consumer("raw").take(1, LIMIT).getFirst();
       assertThat(message.body()).isEqualTo("no envelope");
       assertThat(message.messageAttributes()).isEmpty();
     }
@@ -344,7 +344,7 @@ class SqsSenderTest {
         sender.outcome(
             OutboundMessage.to("ten", new byte[] {'x'}, carrier).raw(null).headers(headers));
 
-        assertThat(broker.consumer("ten").take(1, LIMIT).get(0).messageAttributes())
+        assertThat(broker.consumer("ten").take(1, LIMIT).getFirst().messageAttributes())
             .hasSize(10)
             .containsKey(carrier.equals("mq_id") ? "z9" : "bq-packed")
             .hasEntrySatisfying(

@@ -34,7 +34,7 @@ class SqsSinkGoldenTest {
               broker
                   .consumer(QUEUE)
                   .take(1, OpenSender.LIMIT)
-                  .get(0)
+                  .getFirst()
                   .attributes()
                   .get(MessageSystemAttributeName.MESSAGE_DEDUPLICATION_ID);
           GoldenFile.of("deduplication-ids").assertUnchanged(message.getKey(), id);

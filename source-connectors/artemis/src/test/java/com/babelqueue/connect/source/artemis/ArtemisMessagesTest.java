@@ -97,8 +97,8 @@ class ArtemisMessagesTest extends ReceiverFixture {
 
     List<Delivery> received = receive(2);
 
-    InboundMessage held = (InboundMessage) received.get(0).handle();
-    assertThat(held.content()).isSameAs(received.get(0).body());
+    InboundMessage held = (InboundMessage) received.getFirst().handle();
+    assertThat(held.content()).isSameAs(received.getFirst().body());
     assertThat(held.getFacade().hasBody()).isFalse();
     assertThat(received).map(one -> one.size() / text.length()).containsExactly(1, 2);
   }
@@ -110,7 +110,7 @@ class ArtemisMessagesTest extends ReceiverFixture {
     broker.send(queue, EncodedMessage.of(HexFormat.of().parseHex(list)));
     open(Map.of());
 
-    Delivery delivery = receive(1).get(0);
+    Delivery delivery = receive(1).getFirst();
 
     assertThat(body(delivery)).isEqualTo("[123.45,\"😀\",[\"a\"]]");
     assertThat(delivery.properties().text(MessageProperty.BODY_TYPES))
@@ -213,7 +213,7 @@ class ArtemisMessagesTest extends ReceiverFixture {
     broker.send(queue, message);
     open(Map.of());
 
-    Delivery delivery = receive(1).get(0);
+    Delivery delivery = receive(1).getFirst();
 
     assertThat(map(delivery.headers()))
         .containsOnly(

@@ -49,7 +49,7 @@ class ArtemisReceiverOutageTest extends ReceiverFixture {
 
     List<Delivery> after = receive(25);
     assertThat(bodies(after)).isEqualTo(numbers(6, 30));
-    assertThat(after.get(0).epoch()).isNotEqualTo(before.get(0).epoch());
+    assertThat(after.getFirst().epoch()).isNotEqualTo(before.getFirst().epoch());
     // A handle of the old session settles nothing in the new one.
     receiver.accept(before.subList(5, 10));
     receiver.accept(after.subList(10, 25));

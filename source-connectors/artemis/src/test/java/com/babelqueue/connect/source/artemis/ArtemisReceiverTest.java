@@ -89,7 +89,7 @@ class ArtemisReceiverTest extends ReceiverFixture {
     broker.deliverInVain(queue);
     open(Map.of());
 
-    Delivery third = receive(1).get(0);
+    Delivery third = receive(1).getFirst();
 
     assertThat(third.deliveryCount()).isEqualTo(3);
     assertThat(third.attemptsField()).isEqualTo(3);
@@ -117,7 +117,7 @@ class ArtemisReceiverTest extends ReceiverFixture {
     open(Map.of("max.in.flight.messages", "1"));
 
     for (String number : numbers(1, 3)) {
-      Delivery delivery = receive(1).get(0);
+      Delivery delivery = receive(1).getFirst();
       assertThat(body(delivery)).isEqualTo(number);
       // The broker takes note of the last settlement a moment later.
       Await.until("one is delivered", LIMIT, () -> broker.delivered(queue) == 1);
@@ -300,18 +300,18 @@ class ArtemisReceiverTest extends ReceiverFixture {
             "100"),
         ticker::get);
 
-    for (String busy : List.of(idle.get(0), queue)) {
+    for (String busy : List.of(idle.getFirst(), queue)) {
       broker.send(busy, numbers(1, 500));
       for (int i = 0; i < 500; i++) {
         ticker.addAndGet(Duration.ofMillis(10).toNanos());
         receiver.accept(receive(1));
         if (i % 10 == 0) {
-          assertThat(broker.consumers(idle.get(0))).isOne();
+          assertThat(broker.consumers(idle.getFirst())).isOne();
         }
       }
     }
 
-    broker.send(idle.get(0), numbers(1, 30));
+    broker.send(idle.getFirst(), numbers(1, 30));
     assertThat(bodies(receive(30))).isEqualTo(numbers(1, 30));
   }
 
@@ -461,7 +461,7 @@ class ArtemisReceiverTest extends ReceiverFixture {
     receiver.suspend();
     assertThat(receiver.takeRequeued()).isEqualTo(all.size());
 
-    Delivery first = receive(1).get(0);
+    Delivery first = receive(1).getFirst();
 
     long out = 0;
     for (String one : all) {

@@ -34,7 +34,7 @@ class ArtemisSourceGoldenTest extends ReceiverFixture {
     sendNumbers(1);
     open(Map.of());
 
-    Delivery delivery = receive(1).get(0);
+    Delivery delivery = receive(1).getFirst();
 
     String identity = (String) assertThat(delivery).extracting("identity").actual();
     Instant sent = (Instant) metadata(delivery, "artemis.timestamp");

@@ -77,7 +77,7 @@ class ArtemisSourceIT {
         "kafka.key",
         "group");
 
-    ConsumerRecord<byte[], byte[]> record = fixture.records("crossing", 1).get(0);
+    ConsumerRecord<byte[], byte[]> record = fixture.records("crossing", 1).getFirst();
     assertThat(record.value()).asString(UTF_8).isEqualTo(Envelopes.of(7));
     assertThat(record.key()).asString(UTF_8).isEqualTo("customer-7");
     assertThat(headers(record))

@@ -87,10 +87,10 @@ class ExpiryDelayTest extends ReceiverFixture {
   void aDroppedTimeToLiveLeavesTheDigestUnchanged() throws Exception {
     broker.send(queue, expiringAfter(HOUR));
     open(Map.of());
-    Delivery kept = receive(1).get(0);
+    Delivery kept = receive(1).getFirst();
     receiver.close();
     open(broker.administrator().login(List.of("consume " + queue)));
-    Delivery again = receive(1).get(0);
+    Delivery again = receive(1).getFirst();
 
     assertThat(List.of(kept, again)).map(ExpiryDelayTest::dropped).containsExactly(null, HOUR);
     assertThat(MessageIdentity.of(again)).isEqualTo(MessageIdentity.of(kept));
@@ -103,7 +103,7 @@ class ExpiryDelayTest extends ReceiverFixture {
       sendWithTimeToLive(classic, HOUR);
       open(classic.source(queue, classic.address()));
 
-      Delivery delivery = receive(1).get(0);
+      Delivery delivery = receive(1).getFirst();
       receiver.close();
 
       assertThat(timeToLive(delivery)).isNull();

@@ -96,7 +96,7 @@ class EncryptedMessagesTest extends ReceiverFixture {
 
     for (int batch = 0; batch < BATCHES; batch++) {
       List<Delivery> received = receive(1);
-      assertThat(encoding(received.get(0))).contains("batch=50");
+      assertThat(encoding(received.getFirst())).contains("batch=50");
       assertThat(receiver.accept(received)).isEmpty();
     }
     List<Delivery> last = receive(1);

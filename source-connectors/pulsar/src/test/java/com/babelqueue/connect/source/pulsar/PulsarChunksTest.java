@@ -68,7 +68,7 @@ class PulsarChunksTest extends ReceiverFixture {
     for (String body : expected) {
       List<Delivery> next = receive(1);
       assertThat(bodies(next)).containsExactly(body);
-      assertThat(next.get(0).deliveryCount()).isEqualTo(1);
+      assertThat(next.getFirst().deliveryCount()).isEqualTo(1);
       acceptAll(next);
     }
 
@@ -97,9 +97,9 @@ class PulsarChunksTest extends ReceiverFixture {
     receiver.release(receive(1));
     List<Delivery> again = receive(1);
 
-    assertThat(again.get(0).body()).isEqualTo(body);
-    assertThat(again.get(0).headers()).containsExactly(new NativeHeader("a", "b"));
-    assertThat(again.get(0).messageId()).isEqualTo(id.toString());
+    assertThat(again.getFirst().body()).isEqualTo(body);
+    assertThat(again.getFirst().headers()).containsExactly(new NativeHeader("a", "b"));
+    assertThat(again.getFirst().messageId()).isEqualTo(id.toString());
     acceptAll(again);
     assertThat(broker.unsettled(partitioned + "-partition-0")).isZero();
   }
@@ -150,7 +150,7 @@ class PulsarChunksTest extends ReceiverFixture {
     List<Delivery> received = receive(2);
 
     assertThat(bodies(received)).containsExactly("old1", "new0new1");
-    assertThat(layout(received.get(0))).contains("uuid=same&chunk=1&chunks=2");
+    assertThat(layout(received.getFirst())).contains("uuid=same&chunk=1&chunks=2");
   }
 
   @Test
@@ -234,7 +234,7 @@ class PulsarChunksTest extends ReceiverFixture {
     List<Delivery> received = receive(2);
 
     assertThat(bodies(received)).containsExactly("~~~~ not what it claims", "behind");
-    assertThat(layout(received.get(0))).contains(kind);
+    assertThat(layout(received.getFirst())).contains(kind);
     assertThat(broker.admin().subscription(topic).path("msgBacklog").asInt()).isEqualTo(2);
     acceptAll(received);
     assertThat(broker.unsettled(topic)).isZero();
@@ -256,7 +256,7 @@ class PulsarChunksTest extends ReceiverFixture {
     List<Delivery> received = receive(2);
 
     assertThat(bodies(received)).containsExactly("", "behind");
-    assertThat(received.get(0).refusedBytes()).isEqualTo(body.length);
+    assertThat(received.getFirst().refusedBytes()).isEqualTo(body.length);
     assertThat(receiver.reject(received.subList(0, 1), "too_large")).hasSize(1);
     acceptAll(received.subList(1, 2));
     assertThat(broker.admin().subscription(topic).path("msgBacklog").asLong()).isEqualTo(entries);

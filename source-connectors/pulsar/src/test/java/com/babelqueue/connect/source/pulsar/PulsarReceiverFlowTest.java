@@ -613,9 +613,9 @@ class PulsarReceiverFlowTest extends ReceiverFixture {
 
     for (String number : numbers(1, 150)) {
       List<Delivery> next = receive(1);
-      assertThat(next.get(0).body()).hasSize(number.length() + padding.length());
-      assertThat(body(next.get(0)).strip()).isEqualTo(number);
-      assertThat(next.get(0).deliveryCount()).isEqualTo(1);
+      assertThat(next.getFirst().body()).hasSize(number.length() + padding.length());
+      assertThat(body(next.getFirst()).strip()).isEqualTo(number);
+      assertThat(next.getFirst().deliveryCount()).isEqualTo(1);
       receiver.accept(next);
     }
   }

@@ -40,7 +40,7 @@ class PulsarReceiverTest extends ReceiverFixture {
         .send();
     open(Map.of());
 
-    Delivery delivery = receive(1).get(0);
+    Delivery delivery = receive(1).getFirst();
 
     assertThat(body(delivery)).isEqualTo("hello");
     assertThat(delivery.queue()).isEqualTo(topic);
@@ -71,7 +71,7 @@ class PulsarReceiverTest extends ReceiverFixture {
     List<Delivery> received = receive(2);
 
     assertThat(received).map(PulsarReceiverTest::body).containsExactly("", "next");
-    assertThat(received.get(0).group()).isEqualTo("k1");
+    assertThat(received.getFirst().group()).isEqualTo("k1");
     assertThat(received).map(Delivery::hasNullBody).containsExactly(true, false);
     assertThat(receiver.accept(received)).isEmpty();
     assertThat(broker.unsettled(topic)).isZero();

@@ -53,7 +53,7 @@ class PulsarSourceConnectorTest {
     List<ConfigErrors> errors = errors("exists", key, value);
 
     assertThat(errors).singleElement().extracting(ConfigErrors::key).isEqualTo(fault);
-    assertThat(errors.get(0).errors()).anyMatch(message -> message.contains(word));
+    assertThat(errors.getFirst().errors()).anyMatch(message -> message.contains(word));
   }
 
   @Test

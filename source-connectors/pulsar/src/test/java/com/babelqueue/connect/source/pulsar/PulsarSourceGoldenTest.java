@@ -17,7 +17,7 @@ class PulsarSourceGoldenTest extends ReceiverFixture {
     MessageIdAdv id = (MessageIdAdv) broker.message(topic).value(new byte[] {1}).send();
     open(Map.of());
 
-    Delivery delivery = receive(1).get(0);
+    Delivery delivery = receive(1).getFirst();
 
     String identity = (String) assertThat(delivery).extracting("identity").actual();
     Object published = metadata(delivery, "pulsar.publish.time");

@@ -119,7 +119,7 @@ class PulsarSourceSecurityIT extends TlsContract {
     String topic = settings.get("kafka.topic");
     assertThat(validate(settings)).isEmpty();
     fixture.rest().put(topic, settings);
-    assertThat(Envelopes.number(fixture.records(topic, 1).get(0))).isEqualTo(number);
+    assertThat(Envelopes.number(fixture.records(topic, 1).getFirst())).isEqualTo(number);
     fixture.rest().delete(topic);
   }
 

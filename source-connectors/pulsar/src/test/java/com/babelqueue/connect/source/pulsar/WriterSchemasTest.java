@@ -50,7 +50,7 @@ class WriterSchemasTest extends ReceiverFixture {
     }
     open(Map.of("pulsar.service.url", broker.admin().url().toString()));
 
-    assertThat(schema(receive(1).get(0))).isEqualTo("{\"type\":\"STRING\"}");
+    assertThat(schema(receive(1).getFirst())).isEqualTo("{\"type\":\"STRING\"}");
   }
 
   @ParameterizedTest
@@ -80,7 +80,7 @@ class WriterSchemasTest extends ReceiverFixture {
     broker.admin().deleteSchema(topic);
     open(Map.of());
 
-    Delivery delivery = receive(1).get(0);
+    Delivery delivery = receive(1).getFirst();
 
     assertThat(delivery.fault()).isNull();
     assertThat(schema(delivery)).isEqualTo(SchemaHeader.DELETED);
@@ -106,7 +106,7 @@ class WriterSchemasTest extends ReceiverFixture {
     send(topic, Schema.INT32, 7);
     open(Map.of());
     assertThat(receiver.reject(receive(1), "poison")).isEmpty();
-    Message<byte[]> copy = broker.takeMessages(topic + ".dlq", 1, LIMIT).get(0);
+    Message<byte[]> copy = broker.takeMessages(topic + ".dlq", 1, LIMIT).getFirst();
     assertThat(copy.getData()).containsExactly(0, 0, 0, 7);
     return copy;
   }

@@ -68,7 +68,7 @@ class OddQueuesTest extends ReceiverFixture {
         queue, "005374 c11904 a10173 81" + allBits + "a10175 80" + allBits + "005375 a000");
     open(Map.of());
 
-    assertThat(receive(1).get(0).headers())
+    assertThat(receive(1).getFirst().headers())
         .containsExactly(new NativeHeader("s", -1L), new NativeHeader("u", -1L));
   }
 

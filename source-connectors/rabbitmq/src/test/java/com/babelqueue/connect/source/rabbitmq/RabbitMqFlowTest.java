@@ -64,7 +64,7 @@ class RabbitMqFlowTest extends ReceiverFixture {
     // What was pushed stays, and is what comes first when it goes on.
     List<String> bodies = new ArrayList<>(bodies(received));
     while (bodies.size() < 11) {
-      Delivery delivery = receive(1).get(0);
+      Delivery delivery = receive(1).getFirst();
       bodies.add(body(delivery));
       receiver.accept(List.of(delivery));
     }
@@ -499,7 +499,7 @@ class RabbitMqFlowTest extends ReceiverFixture {
       List<Delivery> next = receiver.receive(1, PLENTY, WAIT);
       if (next.isEmpty()) {
         assertThat(receiver.hasCredit(queue)).as("credit behind %d held", held.size()).isTrue();
-      } else if (next.get(0).size() < MIB) {
+      } else if (next.getFirst().size() < MIB) {
         passed.addAll(next);
         receiver.accept(next);
       } else if (held.addAll(next) && held.size() > 1) {

@@ -124,7 +124,7 @@ class RabbitMqReceiverTest extends ReceiverFixture {
     receiver.close();
     receiver.open();
     List<Delivery> again = receive(3);
-    assertThat(receiver.epoch()).isNotEqualTo(old.get(0).epoch());
+    assertThat(receiver.epoch()).isNotEqualTo(old.getFirst().epoch());
 
     receiver.accept(old);
     receiver.release(old);
@@ -152,7 +152,7 @@ class RabbitMqReceiverTest extends ReceiverFixture {
     open(Map.of());
     int before = -1;
     for (int i = 0; i < 3; i++) {
-      Delivery delivery = receive(1).get(0);
+      Delivery delivery = receive(1).getFirst();
       // The first delivery carries no count; how far a return counts is the broker's affair.
       assertThat(delivery.deliveryCount()).isGreaterThan(before);
       before = Math.max(1, delivery.deliveryCount());
@@ -165,7 +165,7 @@ class RabbitMqReceiverTest extends ReceiverFixture {
     publishNumbers(1);
     open(Map.of("rabbitmq.queues", queue));
     receiver.release(receive(1));
-    Delivery again = receive(1).get(0);
+    Delivery again = receive(1).getFirst();
     assertThat(again.deliveryCount()).isZero();
     assertThat(again.metadata()).contains(new NativeHeader("rabbitmq.redelivered", true));
   }

@@ -66,8 +66,8 @@ class RabbitMqRestartsIT {
     restartUntilEmpty(name, prepare(name, sent, exactlyOnce));
 
     assertThat(values(name)).containsAll(sent.subList(1, MESSAGES));
-    assertThat(values(name + ".dlq")).containsExactly(sent.get(0));
-    Headers headers = fixture.records(name + ".dlq", 1).get(0).headers();
+    assertThat(values(name + ".dlq")).containsExactly(sent.getFirst());
+    Headers headers = fixture.records(name + ".dlq", 1).getFirst().headers();
     assertThat(new String(headers.lastHeader(DeadLetterHeaders.DETAIL).value(), UTF_8))
         .contains("rabbitmq.delivery.limit.by.policy");
   }

@@ -152,7 +152,7 @@ class RabbitMqSourceIT {
 
     fixture.connectSource("crossing");
 
-    ConsumerRecord<byte[], byte[]> record = fixture.records("crossing", 1).get(0);
+    ConsumerRecord<byte[], byte[]> record = fixture.records("crossing", 1).getFirst();
     assertThat(text(record.value())).isEqualTo(Envelopes.of(7));
     assertThat(record.key()).isNull();
     assertThat(record.timestamp()).isEqualTo(Envelopes.createdAt());
@@ -201,7 +201,7 @@ class RabbitMqSourceIT {
 
     fixture.connectSource("redelivered", "headers.metadata", "true", "kafka.key", "group");
 
-    ConsumerRecord<byte[], byte[]> record = fixture.records("redelivered", 1).get(0);
+    ConsumerRecord<byte[], byte[]> record = fixture.records("redelivered", 1).getFirst();
     assertThat(header(record, "rabbitmq.redelivered")).isEqualTo("true");
     assertThat(header(record, "rabbitmq.routing.key")).isEqualTo("redelivered");
     assertThat(header(record, "bq-attempts")).isEqualTo("0");
@@ -216,7 +216,7 @@ class RabbitMqSourceIT {
 
     fixture.connectSource("ungated");
 
-    assertThat(text(fixture.records("ungated", 1).get(0).value())).isEqualTo(Envelopes.of(1));
+    assertThat(text(fixture.records("ungated", 1).getFirst().value())).isEqualTo(Envelopes.of(1));
   }
 
   @Test
@@ -246,7 +246,7 @@ class RabbitMqSourceIT {
 
     fixture.connectSource("rejecting", "poison.policy", "reject");
 
-    GetResponse dead = broker.receive(rejected, 1, LIMIT).get(0);
+    GetResponse dead = broker.receive(rejected, 1, LIMIT).getFirst();
     assertThat(dead.getBody()).isEqualTo("no envelope".getBytes(UTF_8));
     assertThat(dead.getProps().getHeaders()).containsKey("x-death");
     fixture.awaitEmpty("rejecting");
@@ -260,7 +260,7 @@ class RabbitMqSourceIT {
 
     fixture.connectSource("large");
 
-    assertThat(text(fixture.records("large", 1).get(0).value())).isEqualTo(large);
+    assertThat(text(fixture.records("large", 1).getFirst().value())).isEqualTo(large);
   }
 
   /**
@@ -377,7 +377,7 @@ class RabbitMqSourceIT {
     assertThat(records)
         .extracting(Envelopes::number)
         .isEqualTo(IntStream.range(0, 200).boxed().toList());
-    assertThat(header(records.get(0), "large")).isEqualTo(large);
+    assertThat(header(records.getFirst(), "large")).isEqualTo(large);
     assertThat(TaskCounters.of("grown").get("ConnectionsLost")).isEqualTo(0L);
   }
 
@@ -389,7 +389,7 @@ class RabbitMqSourceIT {
 
     fixture.connectSource("framed");
 
-    assertThat(text(fixture.records("framed", 1).get(0).value())).isEqualTo(Envelopes.of(1));
+    assertThat(text(fixture.records("framed", 1).getFirst().value())).isEqualTo(Envelopes.of(1));
   }
 
   /** RabbitMQ cannot convert it, and closes the connection of whoever it is delivered to. */
@@ -544,7 +544,7 @@ class RabbitMqSourceIT {
           LIMIT,
           () -> (Long) counters.get("DeadLettered") + (Long) counters.get("Dropped") >= 3);
       assertThat(counters.get("DeadLettered")).as("dead letters").isEqualTo(1L);
-      ConsumerRecord<byte[], byte[]> letter = fixture.records(name + ".dlq", 1).get(0);
+      ConsumerRecord<byte[], byte[]> letter = fixture.records(name + ".dlq", 1).getFirst();
       assertThat(header(letter, "bq-error-reason")).isEqualTo("max_deliveries");
       assertThat(Envelopes.number(letter)).isOne();
       fixture.awaitEmpty(name);

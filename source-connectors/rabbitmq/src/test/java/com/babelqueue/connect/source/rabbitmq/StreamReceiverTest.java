@@ -31,7 +31,7 @@ class StreamReceiverTest extends ReceiverFixture {
     List<Delivery> received = receive(7 - first);
 
     assertThat(bodies(received)).isEqualTo(numbers(first, 6));
-    assertThat(received.get(0).position()).isEqualTo(first - 1);
+    assertThat(received.getFirst().position()).isEqualTo(first - 1);
   }
 
   @Test
@@ -96,7 +96,7 @@ class StreamReceiverTest extends ReceiverFixture {
     deleted += receiver.takeDeleted();
 
     assertThat(deleted).isEqualTo(first - 10);
-    assertThat(receive(1).get(0).position()).isEqualTo(first);
+    assertThat(receive(1).getFirst().position()).isEqualTo(first);
     receiver.close();
 
     receiver = readUpTo(first);

@@ -135,9 +135,9 @@ class ListReceiverTest {
       List<Delivery> received = receiver.receive(1);
 
       assertThat(bodies(received)).containsExactly("{\"ğ\":1}");
-      assertThat(received.get(0).headers())
+      assertThat(received.getFirst().headers())
           .containsExactly(new NativeHeader("traceparent", "00-1-2-01"));
-      assertThat(received.get(0).deliveryCount()).as("nobody counts").isZero();
+      assertThat(received.getFirst().deliveryCount()).as("nobody counts").isZero();
       assertThat(receiver.get().accept(received)).isEmpty();
       assertThat(broker.unsettled("framed")).isZero();
     }
@@ -164,7 +164,7 @@ class ListReceiverTest {
     try (OpenReceiver receiver = OpenReceiver.of(broker, "binary")) {
       List<Delivery> received = receiver.receive(1);
 
-      assertThat(received.get(0).body()).isEqualTo(element);
+      assertThat(received.getFirst().body()).isEqualTo(element);
       receiver.get().accept(received);
       assertThat(broker.unsettled("binary")).isZero();
     }

@@ -149,7 +149,7 @@ class ManagedRedisSourceTest {
 
       Map<String, List<String>> errors = errors(settings);
       assertThat(errors).containsOnlyKeys(PROCESSING);
-      assertThat(errors.get(PROCESSING).get(0))
+      assertThat(errors.get(PROCESSING).getFirst())
           .contains("{${queue}}:processing:${connector}-${reader}");
       try (OpenReceiver unvalidated = open(profile, settings)) {
         assertThatThrownBy(() -> unvalidated.receive(1))

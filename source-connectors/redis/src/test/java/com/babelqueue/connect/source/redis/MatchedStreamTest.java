@@ -223,7 +223,7 @@ class MatchedStreamTest {
     redis.run(Command.XREADGROUP, "GROUP", GROUP, "jobs-0", "STREAMS", JOB, ">");
 
     try (OpenReceiver receiver = open(redis, JOB, "exactly.once.support", "required")) {
-      assertThat(receiver.receive(1).get(0).identity()).isEqualTo("1-1");
+      assertThat(receiver.receive(1).getFirst().identity()).isEqualTo("1-1");
     }
   }
 
@@ -238,7 +238,7 @@ class MatchedStreamTest {
             "once",
             "redis.password",
             "secret")) {
-      return receiver.receive(1).get(0).identity();
+      return receiver.receive(1).getFirst().identity();
     }
   }
 

@@ -181,7 +181,7 @@ class RedisSourceConnectorTest {
 
     List<String> lists =
         connector.taskConfigs(2).stream()
-            .map(task -> new RedisSourceConfig(task).lists().get(0).processing())
+            .map(task -> new RedisSourceConfig(task).lists().getFirst().processing())
             .toList();
 
     assertThat(lists).containsExactly("a:processing:bridge-0", "b:processing:bridge-0");
@@ -194,7 +194,7 @@ class RedisSourceConnectorTest {
     connector.start(props("consumers.per.queue", "2"));
 
     assertThat(connector.taskConfigs(2))
-        .extracting(task -> new RedisSourceConfig(task).lists().get(0).processing())
+        .extracting(task -> new RedisSourceConfig(task).lists().getFirst().processing())
         .containsExactly("orders:processing:bridge-0", "orders:processing:bridge-1");
     connector.stop();
   }
@@ -207,7 +207,7 @@ class RedisSourceConnectorTest {
 
     List<String> lists =
         connector.taskConfigs(4).stream()
-            .map(task -> new RedisSourceConfig(task).lists().get(0).processing())
+            .map(task -> new RedisSourceConfig(task).lists().getFirst().processing())
             .toList();
 
     assertThat(lists)

@@ -72,8 +72,8 @@ class RedisSourceGoldenTest {
     try (OpenReceiver list = OpenReceiver.of(broker, "plain-list");
         OpenReceiver stream =
             OpenReceiver.of(broker, "plain-stream", OpenReceiver.pairs("stream"))) {
-      assertThat(list.receive(1).get(0).metadata()).isEmpty();
-      ListedMetadata.assertMatches("redis", stream.receive(1).get(0).metadata());
+      assertThat(list.receive(1).getFirst().metadata()).isEmpty();
+      ListedMetadata.assertMatches("redis", stream.receive(1).getFirst().metadata());
     }
   }
 
@@ -123,7 +123,7 @@ class RedisSourceGoldenTest {
       List<Delivery> received = receiver.receive(1);
 
       assertThat(OpenReceiver.bodies(received)).containsExactly("pending");
-      assertThat(received.get(0))
+      assertThat(received.getFirst())
           .extracting("identity")
           .isEqualTo(golden.get("identity of a stream entry"));
     }

@@ -84,7 +84,7 @@ class RedisSourceIT {
     fixture.broker().send("poison", NativeMessage.of("{\"job\": \"x\" ", Map.of("mine", "kept")));
     fixture.connectSource("poison");
 
-    ConsumerRecord<byte[], byte[]> dead = fixture.records("poison.dlq", 1).get(0);
+    ConsumerRecord<byte[], byte[]> dead = fixture.records("poison.dlq", 1).getFirst();
 
     assertThat(text(dead.value())).isEqualTo("{\"job\": \"x\" ");
     assertThat(headers(dead))
@@ -99,7 +99,7 @@ class RedisSourceIT {
 
     fixture.connectSource("newer");
 
-    ConsumerRecord<byte[], byte[]> dead = fixture.records("newer.dlq", 1).get(0);
+    ConsumerRecord<byte[], byte[]> dead = fixture.records("newer.dlq", 1).getFirst();
     assertThat(text(dead.value())).isEqualTo(element);
     assertThat(headers(dead)).anyMatch(header -> header.startsWith("bq-error-reason=unreadable"));
   }
@@ -111,7 +111,7 @@ class RedisSourceIT {
 
     fixture.connectSource("rejected", "poison.policy", "reject");
 
-    assertThat(text(fixture.records("rejected", 1).get(0).value())).isEqualTo(Envelopes.of(1));
+    assertThat(text(fixture.records("rejected", 1).getFirst().value())).isEqualTo(Envelopes.of(1));
     fixture.awaitEmpty("rejected");
     assertThat(fixture.broker().list("rejected.dlq")).containsExactly("poison", framed);
     assertThat(fixture.kafka().topics()).doesNotContain("rejected.dlq");
@@ -227,7 +227,7 @@ class RedisSourceIT {
     List<ConfigErrors> errors = fixture.rest().validate(settings.get("connector.class"), settings);
 
     assertThat(errors).singleElement().extracting(ConfigErrors::key).isEqualTo(fault);
-    assertThat(errors.get(0).errors()).anyMatch(message -> message.contains(word));
+    assertThat(errors.getFirst().errors()).anyMatch(message -> message.contains(word));
   }
 
   @Test

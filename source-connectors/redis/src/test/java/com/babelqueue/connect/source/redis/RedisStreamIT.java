@@ -76,7 +76,7 @@ class RedisStreamIT {
     example.settings().put("max.deliveries", "1");
     fixture.rest().verbatim().put(example.name(), example.settings());
 
-    assertThat(headers(fixture.records(ORDERS + ".dlq", 1).get(0)))
+    assertThat(headers(fixture.records(ORDERS + ".dlq", 1).getFirst()))
         .contains("tenant=7", "bq-error-reason=max_deliveries");
     assertArrived(6, 10);
     assertThat(TaskCounters.of(example.name()).get("DeletedUnread")).isEqualTo(5L);

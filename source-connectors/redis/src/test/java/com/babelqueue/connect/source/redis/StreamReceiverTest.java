@@ -73,7 +73,7 @@ class StreamReceiverTest {
     broker.send("renewed", numbered(0, 1));
     try (OpenReceiver receiver = open("renewed")) {
       List<Delivery> held = receiver.receive(1);
-      String id = held.get(0).messageId();
+      String id = held.getFirst().messageId();
       broker.redis().run(Command.XCLAIM, "renewed", "readers", "other", "0", id, "TIME", "0");
 
       assertThat(broker.ready("renewed")).isEqualTo(1);
@@ -190,7 +190,7 @@ class StreamReceiverTest {
     broker.redis().run(Command.XADD, "rejected", "*", "other", "field");
     try (OpenReceiver receiver = open("rejected", "message.format", "babelqueue")) {
       List<Delivery> odd = receiver.receive(1);
-      assertThat(odd.get(0).body()).isEmpty();
+      assertThat(odd.getFirst().body()).isEmpty();
       receiver.get().reject(odd, "reason");
 
       assertThat(broker.unsettled("rejected")).isZero();

@@ -55,15 +55,15 @@ class TooLargeMessageTest {
         OpenReceiver receiver = open(server, type)) {
       assertThat(receiver.get().release(List.of(receiveAndAcceptTheOthers(receiver)))).isEmpty();
       List<Delivery> again = receiver.receive(1);
-      assertThat(again.get(0).refusedBytes()).isPositive();
+      assertThat(again.getFirst().refusedBytes()).isPositive();
 
       assertThat(receiver.get().reject(again, "too_large")).isEmpty();
 
       assertThat(OpenReceiver.queues(server, type).unsettled("orders")).isZero();
       assertThat(
               type.equals("list")
-                  ? server.list("orders.dlq").get(0)
-                  : server.client().xrange("orders.dlq", "-", "+").get(0).getFields().get("body"))
+                  ? server.list("orders.dlq").getFirst()
+                  : server.client().xrange("orders.dlq", "-", "+").getFirst().getFields().get("body"))
           .isEqualTo(LARGE);
     }
   }
@@ -76,7 +76,7 @@ class TooLargeMessageTest {
       receiver.get().release(List.of(receiveAndAcceptTheOthers(receiver)));
       receiver.reconnect();
 
-      assertThat(receiver.receive(1).get(0).refusedBytes()).isPositive();
+      assertThat(receiver.receive(1).getFirst().refusedBytes()).isPositive();
       assertThat(OpenReceiver.queues(server, type).unsettled("orders")).isEqualTo(1);
     }
   }

@@ -304,7 +304,7 @@ class TransformChainsIT {
         LIMIT,
         () ->
             broker.unsettled(name) == 0
-                || rest.status(name).tasks().get(0).state().equals("FAILED")
+                || rest.status(name).tasks().getFirst().state().equals("FAILED")
                 || (Long) TaskCounters.of(name).get("Dropped") > 2 * broker.unsettled(name));
     if (!values(name).isEmpty()
         && values(name).stream().allMatch(value -> value.startsWith("[B@"))

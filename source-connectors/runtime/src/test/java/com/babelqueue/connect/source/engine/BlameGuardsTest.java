@@ -30,7 +30,7 @@ class BlameGuardsTest {
     walk.acknowledge(records.subList(1, 2));
     List<SourceRecord> retry = expectOrdinary(FIRST);
 
-    ((BridgeSourceRecord) retry.get(0)).message().drop = Drop.BATCH_REFUSED;
+    ((BridgeSourceRecord) retry.getFirst()).message().drop = Drop.BATCH_REFUSED;
     walk.drop(retry);
 
     assertDeliveredInOrder(FIRST, SECOND);

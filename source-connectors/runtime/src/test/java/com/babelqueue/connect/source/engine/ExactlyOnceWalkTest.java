@@ -356,7 +356,7 @@ class ExactlyOnceWalkTest {
     }
 
     private static String body(SourceRecord record) {
-      return EngineWalk.bodies(List.of(record)).get(0);
+      return EngineWalk.bodies(List.of(record)).getFirst();
     }
 
     private static boolean isFiltered(String body) {

@@ -330,13 +330,13 @@ class GroupOrderTest {
     for (int i = 0; i < 2 * seconds; i++) {
       for (SourceRecord record : walk.poll()) {
         boolean dead = !record.topic().equals("orders");
-        String body = dead ? "dead" : EngineWalk.bodies(List.of(record)).get(0).strip();
+        String body = dead ? "dead" : EngineWalk.bodies(List.of(record)).getFirst().strip();
         if (dropped.test(body)) {
           walk.drop(List.of(record));
           continue;
         }
         walk.acknowledge(List.of(record));
-        if (!dead || topic.isEmpty() || !topic.get(topic.size() - 1).equals(body)) {
+        if (!dead || topic.isEmpty() || !topic.getLast().equals(body)) {
           topic.add(body);
         }
       }

@@ -247,7 +247,7 @@ final class LimitedQueues implements Receiver {
   public List<Delivery> drain(Duration wait) {
     drained = true;
     List<Message> waiting = messages.stream().filter(one -> one.delivery == null).toList();
-    return prefetches && !waiting.isEmpty() ? List.of(deliver(waiting.get(0))) : List.of();
+    return prefetches && !waiting.isEmpty() ? List.of(deliver(waiting.getFirst())) : List.of();
   }
 
   @Override

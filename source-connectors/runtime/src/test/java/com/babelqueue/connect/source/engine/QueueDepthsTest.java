@@ -21,7 +21,7 @@ class QueueDepthsTest {
   private SourceConfig config = reading("a,b");
   private Map<String, Long> response = Map.of("a", 3L, "b", 4L);
   private final QueueDepths depths =
-      new QueueDepths(Duration.ZERO, () -> config, this::open, task, any -> {});
+      new QueueDepths(Duration.ZERO, () -> config, this::open, task, _ -> {});
   private boolean deferred;
   private boolean lost;
   private int opened;

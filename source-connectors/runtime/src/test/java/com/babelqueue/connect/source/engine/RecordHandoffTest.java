@@ -73,7 +73,7 @@ class RecordHandoffTest {
     broker.send("a");
     EngineWalk walk = new EngineWalk(ticker, broker, kafka, "message.format", "raw");
     List<SourceRecord> first = walk.poll();
-    assertThat(((BridgeSourceRecord) first.get(0)).message().equalsNamedMessage()).isFalse();
+    assertThat(((BridgeSourceRecord) first.getFirst()).message().equalsNamedMessage()).isFalse();
     kafka.commit(first);
     walk.acknowledge(first);
     walk.settleDue();

@@ -197,7 +197,7 @@ class RefusalCostTest {
     task.send("a", 5);
     task.run(ofSeconds(2));
 
-    assertThat(task.letters).containsExactly(task.sent.get(0));
+    assertThat(task.letters).containsExactly(task.sent.getFirst());
   }
 
   @ParameterizedTest
@@ -226,11 +226,11 @@ class RefusalCostTest {
     refuseOneOfARareTopic();
     task.send("a", 200);
     task.run(ofSeconds(1));
-    assertThat(task.broker.messages).containsExactly(task.sent.get(0));
+    assertThat(task.broker.messages).containsExactly(task.sent.getFirst());
 
     assertThroughWithin(ofMinutes(11));
     assertThat(task.records).isEqualTo(task.sent.subList(1, 201));
-    assertThat(task.letters).containsExactly(task.sent.get(0));
+    assertThat(task.letters).containsExactly(task.sent.getFirst());
   }
 
   @ParameterizedTest
@@ -290,7 +290,7 @@ class RefusalCostTest {
     task.send("a", 3);
     task.run(ofSeconds(1));
 
-    assertThat(task.broker.messages).containsExactly(task.sent.get(0));
+    assertThat(task.broker.messages).containsExactly(task.sent.getFirst());
   }
 
   private void sendTenKeysInBatch(String batch) {

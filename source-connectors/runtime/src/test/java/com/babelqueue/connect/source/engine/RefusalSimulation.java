@@ -100,7 +100,7 @@ final class RefusalSimulation {
 
   /** Lets the next start happen on this worker. */
   void moveTo(String worker) {
-    settings.put("name", workers.computeIfAbsent(worker, any -> UUID.randomUUID().toString()));
+    settings.put("name", workers.computeIfAbsent(worker, _ -> UUID.randomUUID().toString()));
   }
 
   /** Lets the next start happen on a worker that remembers nothing. */

@@ -38,7 +38,7 @@ class RestartSimulationTest {
 
     repair();
 
-    assertThat(task.letters).isSubsetOf(task.sent.get(0));
+    assertThat(task.letters).isSubsetOf(task.sent.getFirst());
     assertThatAllArrivedOnce();
   }
 
@@ -61,7 +61,7 @@ class RestartSimulationTest {
     runAndRestart(1);
     task.restart();
     task.converterRefuses = attempt -> false;
-    task.sent.get(0).deliveries = 19;
+    task.sent.getFirst().deliveries = 19;
 
     task.run(RUN);
 
@@ -77,7 +77,7 @@ class RestartSimulationTest {
 
     repair();
 
-    assertThat(task.letters).isSubsetOf(task.sent.get(0));
+    assertThat(task.letters).isSubsetOf(task.sent.getFirst());
     assertThatAllArrivedOnce();
   }
 
@@ -111,13 +111,13 @@ class RestartSimulationTest {
   void aRefusedDeadLetterUsesNoFurtherDelivery(String tolerance) throws Exception {
     refuseDeadLetter(tolerance);
 
-    assertThat(task.broker.messages).contains(task.sent.get(0));
+    assertThat(task.broker.messages).contains(task.sent.getFirst());
     assertThat(task.lost()).isEmpty();
 
     task.kafkaRefuses = attempt -> false;
     runAndRestart(3);
 
-    assertThat(task.letters).containsExactly(task.sent.get(0));
+    assertThat(task.letters).containsExactly(task.sent.getFirst());
     assertThatAllArrivedOnce();
   }
 
@@ -157,7 +157,7 @@ class RestartSimulationTest {
 
     repair();
 
-    assertThat(task.records).doesNotContain(task.sent.get(0));
+    assertThat(task.records).doesNotContain(task.sent.getFirst());
     assertThat(task.letters).isEmpty();
   }
 
@@ -188,7 +188,7 @@ class RestartSimulationTest {
   @Test
   void aRunThatStopsLateStillPassesOnItsLastDelivery() throws Exception {
     fill(1, 1);
-    task.sent.get(0).deliveries = 1;
+    task.sent.getFirst().deliveries = 1;
     task.batchSize = 0;
     task.run(RUN);
     task.batchSize = 1;
@@ -291,7 +291,7 @@ class RestartSimulationTest {
       task.restart();
     }
 
-    assertThat(task.letters).containsExactly(task.sent.get(0));
+    assertThat(task.letters).containsExactly(task.sent.getFirst());
     assertThatAllArrivedOnce();
   }
 

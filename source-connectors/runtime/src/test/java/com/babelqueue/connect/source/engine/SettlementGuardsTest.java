@@ -542,7 +542,7 @@ class SettlementGuardsTest {
   }
 
   private static WatchedMessage messageOf(List<SourceRecord> records) {
-    return ((BridgeSourceRecord) records.get(0)).message();
+    return ((BridgeSourceRecord) records.getFirst()).message();
   }
 
   private List<SourceRecord> failAQueueWithTwoInFlight() throws InterruptedException {
@@ -586,7 +586,7 @@ class SettlementGuardsTest {
   }
 
   private static Object reasonOf(List<SourceRecord> letter) {
-    return letter.get(0).headers().lastWithName("bq-error-reason").value();
+    return letter.getFirst().headers().lastWithName("bq-error-reason").value();
   }
 
   private void passHold() throws InterruptedException {

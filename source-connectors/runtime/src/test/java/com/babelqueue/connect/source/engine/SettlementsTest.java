@@ -39,7 +39,7 @@ class SettlementsTest {
   void receive() throws Exception {
     broker.send("a");
     broker.open();
-    message = inFlight.add(broker.receive(1, 1_000, Duration.ZERO).get(0));
+    message = inFlight.add(broker.receive(1, 1_000, Duration.ZERO).getFirst());
   }
 
   /** On RabbitMQ the same delivery tag names another message by then. */

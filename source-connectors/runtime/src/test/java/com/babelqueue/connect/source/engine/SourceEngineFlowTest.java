@@ -145,7 +145,7 @@ class SourceEngineFlowTest {
       walk.pass(Duration.ofMillis(200), Duration.ofMillis(200));
     }
 
-    long size = ((byte[]) records.get(0).value()).length;
+    long size = ((byte[]) records.getFirst().value()).length;
     long bound = 2048 / size + 1;
     assertThat(records).hasSize((int) bound);
     walk.acknowledge(records);

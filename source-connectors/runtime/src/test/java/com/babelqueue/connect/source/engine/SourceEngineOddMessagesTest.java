@@ -136,7 +136,7 @@ class SourceEngineOddMessagesTest {
                 List.of(
                     new NativeHeader("scripted.count", 3), new NativeHeader("scripted.time", 4))));
 
-    assertThat(walk.poll().get(0).headers())
+    assertThat(walk.poll().getFirst().headers())
         .extracting(Header::key)
         .contains("scripted.time")
         .doesNotContain("scripted.count");
@@ -147,7 +147,7 @@ class SourceEngineOddMessagesTest {
     EngineWalk walk = EngineWalk.over();
     walk.broker.sendOdd("gone", reading -> reading.body(null));
 
-    SourceRecord record = walk.poll().get(0);
+    SourceRecord record = walk.poll().getFirst();
 
     assertThat((byte[]) record.value()).isEmpty();
     assertThat(header(record, DeadLetterHeaders.REASON)).isEqualTo("malformed_json");
@@ -178,7 +178,7 @@ class SourceEngineOddMessagesTest {
     List<SourceRecord> records = walk.poll();
 
     assertThat(EngineWalk.bodies(records)).containsExactly(GOOD, TestEnvelopes.numbered(2));
-    SourceRecord letter = records.get(0);
+    SourceRecord letter = records.getFirst();
     assertThat(letter.topic()).isEqualTo("orders.dlq");
     assertThat(header(letter, "fine")).isEqualTo("1");
     assertThat(header(letter, DeadLetterHeaders.DETAIL))
@@ -240,13 +240,13 @@ class SourceEngineOddMessagesTest {
     for (SourceRecord record : records) {
       whole.append(new String((byte[]) record.value(), ISO_8859_1));
       assertThat(RecordSize.upperBound((BridgeSourceRecord) record)).isLessThanOrEqualTo(2048);
-      assertThat(record.key()).isEqualTo(records.get(0).key());
+      assertThat(record.key()).isEqualTo(records.getFirst().key());
     }
     walk.acknowledge(records);
     walk.settleDue();
 
     String packed = "[[\"large\",\"" + large + "\"],[\"n\",\"1\"]]";
-    assertThat(header(records.get(0), DeadLetterHeaders.HEADER_BYTES))
+    assertThat(header(records.getFirst(), DeadLetterHeaders.HEADER_BYTES))
         .isEqualTo(Integer.toString(packed.length()));
     assertThat(whole.toString()).isEqualTo(packed + GOOD);
     assertThat(walk.broker.settled).containsExactly(GOOD);

@@ -95,9 +95,9 @@ class SourceEngineStateTest {
     walk.pass(Duration.ofSeconds(10), SECOND);
     assertThat(walk.metrics.stall().text()).isEmpty();
     walk.pass(Duration.ofSeconds(15), SECOND);
-    assertThat(walk.metrics.stall().text()).contains(records.get(0).topic() + ";");
+    assertThat(walk.metrics.stall().text()).contains(records.getFirst().topic() + ";");
     walk.pass(Duration.ofMinutes(2), SECOND);
-    assertThat(walk.metrics.getSilentTopic()).isEqualTo(records.get(0).topic());
+    assertThat(walk.metrics.getSilentTopic()).isEqualTo(records.getFirst().topic());
 
     walk.acknowledge(records);
     walk.settleDue();
@@ -205,7 +205,7 @@ class SourceEngineStateTest {
     }
     List<SourceRecord> records = new ArrayList<>(walk.poll());
     records.addAll(walk.poll());
-    String topic = records.get(0).topic();
+    String topic = records.getFirst().topic();
 
     for (boolean deliveries : List.of(deliveriesFirst, !deliveriesFirst)) {
       walk.acknowledge(
@@ -290,7 +290,7 @@ class SourceEngineStateTest {
             () -> QueueDepthsTest.reading("q"),
             config -> lookup,
             walk.metrics,
-            any -> {});
+            _ -> {});
     try {
       for (long next : new long[] {3, -1, 4}) {
         depth.set(next);

@@ -14,7 +14,7 @@ class ByteBudgetTest {
   private final ByteBudget budget = new ByteBudget(64L * MIB);
 
   private long admitted(int messages, int size) {
-    return IntStream.range(0, messages).filter(any -> budget.admit(size, false)).count();
+    return IntStream.range(0, messages).filter(_ -> budget.admit(size, false)).count();
   }
 
   @ParameterizedTest
@@ -79,7 +79,7 @@ class ByteBudgetTest {
     budget.reset();
     assertThat(budget.safeCredit()).isEqualTo(16);
 
-    IntStream.range(0, 5_000).forEach(any -> budget.seen(1));
+    IntStream.range(0, 5_000).forEach(_ -> budget.seen(1));
 
     assertThat(budget.safeCredit()).isEqualTo(Integer.MAX_VALUE);
   }
@@ -91,7 +91,7 @@ class ByteBudgetTest {
     admitted(100, MIB);
     budget.reset();
 
-    IntStream.range(0, 50_000).forEach(any -> credit.received("orders", 1, true, 0));
+    IntStream.range(0, 50_000).forEach(_ -> credit.received("orders", 1, true, 0));
 
     assertThat(budget.safeCredit()).isEqualTo(16);
   }
@@ -103,6 +103,6 @@ class ByteBudgetTest {
     admitted(10, 8 * MIB);
 
     assertThat(budget.admit(2 * MIB, true)).as("larger than any that was requeued").isFalse();
-    assertThat(IntStream.range(0, 100).filter(any -> budget.admit(MIB, true))).hasSize(30);
+    assertThat(IntStream.range(0, 100).filter(_ -> budget.admit(MIB, true))).hasSize(30);
   }
 }

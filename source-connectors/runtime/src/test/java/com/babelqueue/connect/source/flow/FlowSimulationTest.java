@@ -75,7 +75,7 @@ class FlowSimulationTest {
       Setup setup = setup(random, refill, logUniform(random, 1, 1_000), 64 * MIB, slow);
       FlowSimulation run = new FlowSimulation(setup);
       List<Queue> others = run.queues.subList(1, setup.queues());
-      run.flood(0, run.queues.get(0));
+      run.flood(0, run.queues.getFirst());
       if (!others.isEmpty()) {
         publishAnything(random, run, others);
       }
@@ -95,7 +95,7 @@ class FlowSimulationTest {
       FlowSimulation run = new FlowSimulation(setup);
       int whole = setup.maxMessages() / setup.terms().parts();
 
-      for (Queue busy : List.of(run.queues.get(0), run.queues.get(setup.queues() - 1))) {
+      for (Queue busy : List.of(run.queues.getFirst(), run.queues.get(setup.queues() - 1))) {
         run.flood(run.now(), busy);
         assertThat(reaches(run, busy, whole * 9 / 10))
             .as(
@@ -115,7 +115,7 @@ class FlowSimulationTest {
       Setup setup = busySetup(random, refill);
       FlowSimulation run = new FlowSimulation(setup);
       Queue late = run.queues.get(setup.queues() - 1);
-      run.flood(0, run.queues.get(0));
+      run.flood(0, run.queues.getFirst());
       run.runUntil(() -> run.now() > SECOND);
 
       run.flood(run.now(), late);

@@ -78,7 +78,7 @@ class DeadLetterFilterTest {
     assertThat(parts).hasSizeGreaterThan(1);
     assertThat(
             parts.stream()
-                .map(part -> headers(part) + EngineWalk.bodies(List.of(part)).get(0))
+                .map(part -> headers(part) + EngineWalk.bodies(List.of(part)).getFirst())
                 .collect(Collectors.joining()))
         .contains("acme")
         .doesNotContain("Authorization");

@@ -18,7 +18,7 @@ class DeadLetterGoldenTest {
 
   @Test
   void deadLetterIsUnchanged() throws Exception {
-    SourceRecord letter = deadLetters("no JSON", new NativeHeader("tenant", "a")).get(0);
+    SourceRecord letter = deadLetters("no JSON", new NativeHeader("tenant", "a")).getFirst();
 
     golden.assertUnchanged("whole", describe(letter));
     assertThat(EngineWalk.bodies(List.of(letter))).containsExactly("no JSON");

@@ -114,7 +114,7 @@ class RecordTimesTest {
   private static Long stampedOld(RecordMapper mapper, SourceRecord record, Headers headers) {
     SourceRecord copy =
         new SourceRecord(null, null, "t", null, null, null, null, record.value(), OLD, headers);
-    return mapper.transformed(envelope(OLD), record, copy).get(0).timestamp();
+    return mapper.transformed(envelope(OLD), record, copy).getFirst().timestamp();
   }
 
   private static String header(long millis) {

@@ -172,7 +172,7 @@ class TopicChoiceTest {
             0L,
             new PutAsideHeaders(record.headers()));
 
-    assertThat(headers(mapper.transformed(delivery, record, refused).get(0)))
+    assertThat(headers(mapper.transformed(delivery, record, refused).getFirst()))
         .filteredOn(header -> !header.startsWith("bq-error-"))
         .containsExactly("rabbitmq.app.id=own", "rabbitmq.routing.key=user.gone");
   }

@@ -296,13 +296,13 @@ class OffsetGoldenTest {
   void aNewCopyEndsTheRecognitionByADigestOfVersion1() {
     store("exactly-once partition", "offset with digests of version 1");
     ExactlyOnceTracking offsets = start();
-    Delivery again = unnumbered().get(0);
+    Delivery again = unnumbered().getFirst();
     TestDelivery copy = new TestDelivery(Deliveries.of("q", again.body(), 0, 0).build());
     assertThat(offsets.skips(copy, () -> {})).isFalse();
     offsets.record(copy, "");
 
     copy.close();
-    offsets.sessionOver(any -> false);
+    offsets.sessionOver(_ -> false);
 
     assertThat(skippedBy(offsets).test(again)).isFalse();
   }

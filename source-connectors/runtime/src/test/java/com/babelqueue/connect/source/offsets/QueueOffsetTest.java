@@ -41,7 +41,7 @@ class QueueOffsetTest {
     return new QueueOffset(
         "orders",
         stored,
-        any -> false,
+        _ -> false,
         new OffsetRules(2_010, 3, true, false, false, true),
         forgotten,
         new TickingClock(ticker));

@@ -447,7 +447,7 @@ class SkipAfterCrashTest extends SkipRulesFixture {
   private void writeAheadOf(QueueMessage unwritten, QueueMessage... messages) {
     List<Received> written = Stream.of(messages).map(this::poll).toList();
     poll(unwritten);
-    commit(written.get(written.size() - 1));
+    commit(written.getLast());
   }
 
   private void crashBehindAnUnknownRedelivery() {

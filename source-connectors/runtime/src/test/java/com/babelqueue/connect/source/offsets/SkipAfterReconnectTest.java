@@ -187,7 +187,7 @@ class SkipAfterReconnectTest extends SkipRulesFixture {
   @Test
   void writesAnUnflaggedCopyOfASettledMessage() {
     List<Received> both = write(withId("settled"), withId("unsettled"));
-    confirm(both.get(0));
+    confirm(both.getFirst());
     loseConnection();
 
     assertSkips(withId("unsettled").flagged());

@@ -190,7 +190,7 @@ abstract class SkipRulesFixture {
   /** Writes the messages in one transaction. */
   List<Received> write(QueueMessage... messages) {
     List<Received> all = Stream.of(messages).map(this::poll).toList();
-    commit(all.get(all.size() - 1));
+    commit(all.getLast());
     all.forEach(this::report);
     return all;
   }

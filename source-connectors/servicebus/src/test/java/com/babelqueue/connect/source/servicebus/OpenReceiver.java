@@ -100,7 +100,7 @@ final class OpenReceiver implements AutoCloseable {
   }
 
   Delivery receiveOne() throws BrokerException, InterruptedException {
-    return receiveAll(1).get(0);
+    return receiveAll(1).getFirst();
   }
 
   static List<String> bodies(int count) {

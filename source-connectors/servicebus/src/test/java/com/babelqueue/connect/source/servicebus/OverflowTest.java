@@ -137,7 +137,7 @@ class OverflowTest {
                 () -> {
                   broker.send("orders", bodies(1));
                   return Optional.of(receiver.receiveWithRoom(1))
-                      .filter(one -> one.get(0).deliveryLimit() == 1);
+                      .filter(one -> one.getFirst().deliveryLimit() == 1);
                 });
         assertThat(receiver.get().receive(1_000, FREE_BYTES, Duration.ZERO)).isEmpty();
         broker.send("orders", Collections.nCopies(25, " ".repeat(900_000)));

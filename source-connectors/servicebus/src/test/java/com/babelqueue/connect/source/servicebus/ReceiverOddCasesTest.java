@@ -281,7 +281,7 @@ class ReceiverOddCasesTest {
     }
     try (OpenReceiver receiver = OpenReceiver.of(broker, "spans")) {
       assertThat(receiver.receiveAll(3))
-          .extracting(one -> one.headers().get(0).value())
+          .extracting(one -> one.headers().getFirst().value())
           .containsExactly(
               "PT256204778H48M5.4775807S", "PT-256204778H-48M-5.4775808S", "PT1M30.0000001S");
     }
@@ -342,7 +342,7 @@ class ReceiverOddCasesTest {
       List<Delivery> both = receiver.receiveAll(2);
 
       assertThat(both).extracting(OpenReceiver::body).containsExactly("", "next");
-      Delivery huge = both.get(0);
+      Delivery huge = both.getFirst();
       assertThat(huge.refusedBytes()).isEqualTo(3 << 20);
       assertThat(huge.messageId()).isEqualTo("huge");
       assertThat(huge.deliveryLimit()).isEqualTo(10);

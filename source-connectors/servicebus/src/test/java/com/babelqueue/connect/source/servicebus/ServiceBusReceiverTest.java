@@ -120,7 +120,7 @@ class ServiceBusReceiverTest {
     }
 
     ServiceBusReceivedMessage dead =
-        broker.receive("rejected" + ServiceBusTestBroker.DEAD_LETTERS, 1, LIMIT).get(0);
+        broker.receive("rejected" + ServiceBusTestBroker.DEAD_LETTERS, 1, LIMIT).getFirst();
     assertThat(dead.getDeadLetterReason()).isEqualTo("poison");
     assertThat(dead.getDeadLetterErrorDescription()).isEqualTo("malformed_json");
     assertThat(dead.getBody()).hasToString("bad");

@@ -66,7 +66,7 @@ class ServiceBusSourceIT {
 
     fixture.connectSource("cross", "headers.metadata", "true");
 
-    ConsumerRecord<byte[], byte[]> record = fixture.records("cross", 1).get(0);
+    ConsumerRecord<byte[], byte[]> record = fixture.records("cross", 1).getFirst();
     assertThat(text(record.value())).as("the body stays as it was").isEqualTo(Envelopes.of(7));
     assertThat(headers(record))
         .contains(

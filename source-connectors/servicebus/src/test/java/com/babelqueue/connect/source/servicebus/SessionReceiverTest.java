@@ -272,8 +272,8 @@ class SessionReceiverTest {
       while (releases < 60) {
         List<Delivery> some = receiver.receive(1_000, Duration.ofMillis(500));
         if (!some.isEmpty()) {
-          assertThat(body(some.get(0))).isEqualTo("body-0");
-          receiver.get().releaseGroup(some.get(0));
+          assertThat(body(some.getFirst())).isEqualTo("body-0");
+          receiver.get().releaseGroup(some.getFirst());
           releases++;
         }
       }

@@ -100,8 +100,8 @@ class SessionTurnsTest {
     send("b1");
     receive("b1");
     // The end of a hold must not bring the session back.
-    receiver.get().pauseGroup(unsettled.get(0), true);
-    receiver.get().pauseGroup(unsettled.get(0), false);
+    receiver.get().pauseGroup(unsettled.getFirst(), true);
+    receiver.get().pauseGroup(unsettled.getFirst(), false);
 
     pass(Duration.ofSeconds(1));
     expectNothing();
@@ -242,7 +242,7 @@ class SessionTurnsTest {
   }
 
   private Delivery receive(String expected) throws Exception {
-    Delivery delivery = receiver.receiveWithRoom(1).get(0);
+    Delivery delivery = receiver.receiveWithRoom(1).getFirst();
     assertThat(body(delivery)).isEqualTo(expected);
     // The next call renews the session's credit.
     assertThat(receiver.receive(100, Duration.ZERO)).isEmpty();

@@ -73,7 +73,7 @@ class SqsFaultsTest {
   @EnumSource(Fault.class)
   void aFailingQueueBacksOffAloneAndIsNamed(Fault fault) throws Exception {
     List<String> queues = create("alone-" + fault, 10);
-    String failing = queues.get(0);
+    String failing = queues.getFirst();
     fail(fault, (action, queue) -> queue.equals(failing));
     broker.send(failing, List.of("later"));
     try (LogCapture log = LogCapture.of("Queue " + failing + " cannot be read")) {
@@ -130,7 +130,7 @@ class SqsFaultsTest {
   void exactlyOnceLearnsOfADeleteThatSucceedsLater() throws Exception {
     List<String> queues = create("tracked", 2);
     fail(Fault.SERVER_ERROR, (action, queue) -> action.equals(DELETE));
-    broker.send(queues.get(0), OpenReceiver.bodies(15));
+    broker.send(queues.getFirst(), OpenReceiver.bodies(15));
     open(queues, "exactly.once.support", "required");
     List<CompletableFuture<?>> retries = new ArrayList<>();
     for (Unsettled one : receiver.get().accept(receiver.receiveAll(15))) {
@@ -141,13 +141,13 @@ class SqsFaultsTest {
     gateway.refuseNoMore();
 
     runUntil(() -> retries.stream().allMatch(CompletableFuture::isDone));
-    assertThat(broker.unsettled(queues.get(0))).isZero();
+    assertThat(broker.unsettled(queues.getFirst())).isZero();
   }
 
   @Test
   void aDeleteThatAnOutageHasFailedIsRepeatedOnTheNextConnection() throws Exception {
     List<String> queues = create("outlasting", 1);
-    broker.send(queues.get(0), List.of("once"));
+    broker.send(queues.getFirst(), List.of("once"));
     open(queues);
     List<Delivery> taken = receiver.receive(1);
     fail(Fault.SERVER_ERROR, (action, queue) -> true);
@@ -158,7 +158,7 @@ class SqsFaultsTest {
     gateway.refuseNoMore();
     receiver.get().open();
 
-    Await.until("it is deleted", LIMIT, () -> broker.unsettled(queues.get(0)) == 0);
+    Await.until("it is deleted", LIMIT, () -> broker.unsettled(queues.getFirst()) == 0);
   }
 
   /** Only one queue is called: the others are paused, as if their long polls were still open. */
@@ -199,10 +199,10 @@ class SqsFaultsTest {
     runUntil(() -> queues.stream().allMatch(queue -> gateway.receives(queue) > 0));
 
     gateway.closeIdleConnections();
-    broker.send(queues.get(0), List.of("x"));
+    broker.send(queues.getFirst(), List.of("x"));
 
-    runUntil(() -> broker.unsettled(queues.get(0)) == 0);
-    assertThat(receiver.get().unreadable().keySet()).isSubsetOf(queues.get(0));
+    runUntil(() -> broker.unsettled(queues.getFirst()) == 0);
+    assertThat(receiver.get().unreadable().keySet()).isSubsetOf(queues.getFirst());
     assertThat(received).extracting(Delivery::deliveryCount).containsOnly(1);
   }
 

@@ -35,7 +35,7 @@ class SqsLongPollsTest {
     try (OpenReceiver receiver = polling(config("switching", queues), queues)) {
       List<String> changed = new ArrayList<>(queues.subList(1, QUEUES));
       changed.add("added");
-      broker.deleteQueue(queues.get(0));
+      broker.deleteQueue(queues.getFirst());
 
       assertThat(receiver.get().switchQueues(config("switching", changed))).isTrue();
 
@@ -63,7 +63,7 @@ class SqsLongPollsTest {
   void thePollsOfManyClosedReceiversDoNotPassAMessageToTheDeadLetterQueue() throws Exception {
     List<String> queues = create();
     broker.createQueue("dead");
-    broker.createQueue(queues.get(0), 600, "dead", 5);
+    broker.createQueue(queues.getFirst(), 600, "dead", 5);
     for (int task = 1; task <= 6; task++) {
       polling(config("many", queues, "sqs.wait.seconds", "10"), queues).close();
     }
@@ -74,11 +74,11 @@ class SqsLongPollsTest {
       return null;
     });
 
-    broker.send(queues.get(0), List.of("good"));
+    broker.send(queues.getFirst(), List.of("good"));
 
     Await.until("their threads have ended", LIMIT, () -> !hasThreads("many"));
     assertThat(broker.unsettled("dead")).isZero();
-    assertThat(broker.unsettled(queues.get(0))).isOne();
+    assertThat(broker.unsettled(queues.getFirst())).isOne();
     assertThat(releases).hasValue(1);
   }
 
@@ -95,7 +95,7 @@ class SqsLongPollsTest {
 
   /** Opens a receiver, and returns when it polls each queue. */
   private OpenReceiver polling(SqsSourceConfig config, List<String> queues) throws Exception {
-    long before = gateway.receives(queues.get(0));
+    long before = gateway.receives(queues.getFirst());
     OpenReceiver receiver = OpenReceiver.of(new SqsReceiver(config, System::nanoTime));
     receiver.receive(100, Duration.ZERO);
     Await.until(

@@ -68,7 +68,7 @@ class SqsReceiverTest {
                 "bq-schema-version",
                 1)));
 
-    Delivery delivery = receiver.receive(1).get(0);
+    Delivery delivery = receiver.receive(1).getFirst();
 
     assertThat(delivery.queue()).isEqualTo("fields");
     assertThat(delivery.body()).isEqualTo("{\"a\":\"ü\"}".getBytes(UTF_8));
@@ -106,7 +106,7 @@ class SqsReceiverTest {
     broker.send("sns", List.of(NOTIFICATION));
     open("sns");
 
-    Delivery delivery = receiver.receive(1).get(0);
+    Delivery delivery = receiver.receive(1).getFirst();
 
     assertThat(OpenReceiver.body(delivery)).isEqualTo("{\"a\":\"ü\"}");
     assertThat(delivery.headers())
@@ -133,7 +133,7 @@ class SqsReceiverTest {
       broker.oddMessages().get("a trace header of AWS").send(queue, "body");
       try (OpenReceiver traced =
           OpenReceiver.of(broker, queue, "headers.metadata", Boolean.toString(metadata))) {
-        Delivery delivery = traced.receive(1).get(0);
+        Delivery delivery = traced.receive(1).getFirst();
 
         assertThat(delivery.headers())
             .isEqualTo(metadata ? List.of() : List.of(new NativeHeader("sqs.trace.header", trace)));
@@ -169,12 +169,12 @@ class SqsReceiverTest {
     broker.send("limited", List.of("x"));
     open("limited");
 
-    Delivery first = receiver.receive(1).get(0);
+    Delivery first = receiver.receive(1).getFirst();
     receiver.get().release(List.of(first));
 
     assertThat(first.deliveryLimit()).isEqualTo(7);
     assertThat(first.isRedelivered()).isFalse();
-    assertThat(receiver.receive(1).get(0).isRedelivered()).isTrue();
+    assertThat(receiver.receive(1).getFirst().isRedelivered()).isTrue();
   }
 
   @Test
@@ -188,7 +188,7 @@ class SqsReceiverTest {
             Map.of("bq-packed", "{\"body\":\"zstd\"}".getBytes(UTF_8))));
     open("coded");
 
-    assertThat(receiver.receive(1).get(0)).extracting("fault").isNotNull();
+    assertThat(receiver.receive(1).getFirst()).extracting("fault").isNotNull();
   }
 
   @Test

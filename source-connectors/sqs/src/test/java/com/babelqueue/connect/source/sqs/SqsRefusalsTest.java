@@ -112,7 +112,7 @@ class SqsRefusalsTest {
       gateway.refuseAll(DELETE, "kept", THROTTLED);
 
       assertThat(receiver.get().accept(received))
-          .containsExactly(new Unsettled(received.get(0), THROTTLED));
+          .containsExactly(new Unsettled(received.getFirst(), THROTTLED));
     }
   }
 

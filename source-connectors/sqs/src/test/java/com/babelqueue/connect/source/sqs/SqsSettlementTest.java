@@ -52,7 +52,7 @@ class SqsSettlementTest {
     Delivery bogus =
         Delivery.read(
             "deleted",
-            new Receipt(Receipt.of(received.get(0)).queue(), "bogus", 0, 0),
+            new Receipt(Receipt.of(received.getFirst()).queue(), "bogus", 0, 0),
             receiver.get().epoch(),
             reading -> reading.body(new byte[0]));
     received.add(17, bogus);
@@ -72,7 +72,7 @@ class SqsSettlementTest {
 
     assertThat(receiver.get().release(received)).isEmpty();
 
-    Delivery second = receiver.receive(1).get(0);
+    Delivery second = receiver.receive(1).getFirst();
     assertThat(OpenReceiver.body(second)).isEqualTo("again");
     assertThat(second.attemptsField()).isEqualTo("2");
     assertThat(second.deliveryCount()).isEqualTo(2);
@@ -89,7 +89,7 @@ class SqsSettlementTest {
     receiver.get().close();
     receiver.get().open();
 
-    assertThat(received.get(0).epoch()).isEqualTo(receiver.get().epoch());
+    assertThat(received.getFirst().epoch()).isEqualTo(receiver.get().epoch());
     assertThat(receiver.get().accept(received)).isEmpty();
     assertThat(broker.unsettled("reconnected")).isZero();
   }

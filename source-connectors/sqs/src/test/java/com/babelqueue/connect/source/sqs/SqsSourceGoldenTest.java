@@ -24,7 +24,7 @@ class SqsSourceGoldenTest {
                       .build())
               .messageId();
       try (OpenReceiver receiver = OpenReceiver.of(broker, "golden")) {
-        Delivery delivery = receiver.receiveAll(1).get(0);
+        Delivery delivery = receiver.receiveAll(1).getFirst();
 
         String identity = (String) assertThat(delivery).extracting("identity").actual();
         GoldenFile.of("broker-identities")

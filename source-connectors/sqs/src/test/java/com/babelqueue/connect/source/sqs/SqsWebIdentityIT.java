@@ -53,7 +53,7 @@ class SqsWebIdentityIT {
       try {
         fixture.rest().put("orders", source);
 
-        assertThat(fixture.records("orders", 1).get(0).value())
+        assertThat(fixture.records("orders", 1).getFirst().value())
             .asString(UTF_8)
             .isEqualTo(Envelopes.of(1));
         assertThat(sts.posts()).isPositive();

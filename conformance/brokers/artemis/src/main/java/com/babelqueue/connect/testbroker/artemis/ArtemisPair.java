@@ -200,7 +200,7 @@ public final class ArtemisPair implements AutoCloseable {
 
   /** Ends the primary by SIGKILL, and waits until the backup is active. */
   public void killPrimary() throws JMSException {
-    nodes.get(0).kill();
+    nodes.getFirst().kill();
     active.close();
     active = connect("backup", backupPort);
   }

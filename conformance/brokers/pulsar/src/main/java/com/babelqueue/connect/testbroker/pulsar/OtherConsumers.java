@@ -63,7 +63,7 @@ final class OtherConsumers {
   /** Receives and settles as {@link PulsarTestBroker#take} says. */
   List<Message<byte[]>> take(String queue, int count, Duration limit, SubscriptionType type)
       throws Exception {
-    Set<MessageId> known = taken.computeIfAbsent(queue, any -> new HashSet<>());
+    Set<MessageId> known = taken.computeIfAbsent(queue, _ -> new HashSet<>());
     List<Message<byte[]>> messages = new ArrayList<>();
     List<CompletableFuture<Void>> acknowledged = new ArrayList<>();
     int queueSize = Math.max(1, Math.min(count, RECEIVER_QUEUE));

@@ -178,7 +178,7 @@ final class RabbitMqStage extends TestBrokerStage<RabbitMqTestBroker> implements
             testBroker()
                 .receive(SMALL, 1, LOOK_LIMIT)
                 .forEach(message -> taken.add(seen(message))));
-    return taken.get(0);
+    return taken.getFirst();
   }
 
   private static SeenMessage seen(GetResponse message) {

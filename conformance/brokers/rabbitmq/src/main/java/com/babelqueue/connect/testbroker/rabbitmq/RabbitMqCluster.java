@@ -40,7 +40,7 @@ public final class RabbitMqCluster implements AutoCloseable {
 
   private void form(RabbitMqInstallation installation) {
     for (int i = 0; i < NODES; i++) {
-      nodes.add(new RabbitMqProcess(installation, i == 0 ? null : nodes.get(0)));
+      nodes.add(new RabbitMqProcess(installation, i == 0 ? null : nodes.getFirst()));
     }
     nodes.forEach(node -> node.configure(TlsListener.NONE, nodes));
     nodes.forEach(RabbitMqProcess::launch);
@@ -81,7 +81,7 @@ public final class RabbitMqCluster implements AutoCloseable {
     return Await.value(
         "all replicas of queue " + queue + " follow one leader",
         LIMIT,
-        () -> Optional.of(names.indexOf(nodes.get(0).evaluate(expression))).filter(i -> i >= 0));
+        () -> Optional.of(names.indexOf(nodes.getFirst().evaluate(expression))).filter(i -> i >= 0));
   }
 
   /** Ends a node by SIGKILL. */

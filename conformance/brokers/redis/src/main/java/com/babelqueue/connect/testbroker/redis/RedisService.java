@@ -76,8 +76,8 @@ public enum RedisService {
    * @param slots those of its keys
    */
   Optional<String> refusal(List<String> command, int arguments, Set<Integer> slots) {
-    if (forbids(command.get(0)) || forbids(String.join(" ", command))) {
-      return Optional.of("ERR unknown command '" + command.get(0) + "'");
+    if (forbids(command.getFirst()) || forbids(String.join(" ", command))) {
+      return Optional.of("ERR unknown command '" + command.getFirst() + "'");
     }
     if (arguments > mostArguments) {
       return Optional.of("ERR request exceeds a limit");

@@ -148,7 +148,7 @@ public final class RedisServiceProfile implements AutoCloseable {
             .map(word -> new String(word, UTF_8).toUpperCase(Locale.ROOT))
             .toList();
     Set<Integer> slots =
-        keys(command.get(0), request).stream()
+        keys(command.getFirst(), request).stream()
             .map(JedisClusterCRC16::getSlot)
             .collect(Collectors.toSet());
     Optional<String> refusal = service.refusal(command, request.size(), slots);

@@ -243,7 +243,7 @@ public final class RedisStreamBroker implements TestBroker {
   private List<?> group(String queue) {
     try {
       List<?> groups = ask(Command.XINFO, "GROUPS", queue);
-      return groups.isEmpty() ? null : (List<?>) groups.get(0);
+      return groups.isEmpty() ? null : (List<?>) groups.getFirst();
     } catch (JedisDataException e) {
       return null;
     }

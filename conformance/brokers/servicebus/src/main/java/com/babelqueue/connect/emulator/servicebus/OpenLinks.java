@@ -40,7 +40,7 @@ final class OpenLinks {
   /** Adds a session, and says whether its connection is within the limit. */
   boolean add(Session session) {
     Map<Session, Set<Link>> sessions =
-        links.computeIfAbsent(session.getConnection(), any -> new HashMap<>());
+        links.computeIfAbsent(session.getConnection(), _ -> new HashMap<>());
     sessions.put(session, new HashSet<>());
     return sessions.size() <= MAX_SESSIONS;
   }

@@ -71,7 +71,7 @@ final class TokenNode {
     if (put.hasExpired()) {
       replies.fail(connection, request, ReplyLinks.UNAUTHORIZED, Refusal.EXPIRED_TOKEN.at(entity));
     } else {
-      tokens.computeIfAbsent(connection, any -> new HashMap<>()).put(Namespace.key(entity), put);
+      tokens.computeIfAbsent(connection, _ -> new HashMap<>()).put(Namespace.key(entity), put);
       replies.succeed(connection, request, ReplyLinks.ACCEPTED, null);
     }
   }

@@ -27,7 +27,7 @@ record ServiceBusAdministrator(ServiceBusTestBroker broker) implements Administr
     // Who may manage may do everything.
     String key =
         ServiceBusEmulator.KEY_NAME
-            + (claims.contains("Manage") ? "" : "-" + (claims.isEmpty() ? "None" : claims.get(0)));
+            + (claims.contains("Manage") ? "" : "-" + (claims.isEmpty() ? "None" : claims.getFirst()));
     return Map.of(
         userSetting(), ServiceBusServer.connectionString(broker.address(), key, "limited"));
   }

@@ -361,7 +361,7 @@ public final class ServiceBusTestBroker implements TestBroker {
   @Override
   public void deliverInVain(String queue) {
     try (ServiceBusReceiverClient receiver = receiver(queue)) {
-      receiver.abandon(receive(receiver, 1).get(0));
+      receiver.abandon(receive(receiver, 1).getFirst());
     }
   }
 

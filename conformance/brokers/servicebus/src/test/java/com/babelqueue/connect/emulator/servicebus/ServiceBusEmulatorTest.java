@@ -45,14 +45,14 @@ class ServiceBusEmulatorTest {
     emulator.createQueue("orders", EntityOptions.standard());
     send("orders", new ServiceBusMessage("one"));
     try (ServiceBusReceiverClient receiver = receiver("orders")) {
-      ServiceBusReceivedMessage first = receive(receiver, 1).get(0);
+      ServiceBusReceivedMessage first = receive(receiver, 1).getFirst();
       assertThat(first.getDeliveryCount()).as("counted from 0 on the wire").isZero();
       clock.advance(Duration.ofSeconds(20));
       assertThat(receiver.renewMessageLock(first).toInstant())
           .isEqualTo(clock.instant().plusSeconds(30));
       clock.advance(Duration.ofSeconds(31));
 
-      ServiceBusReceivedMessage again = receive(receiver, 1).get(0);
+      ServiceBusReceivedMessage again = receive(receiver, 1).getFirst();
 
       assertThat(again.getDeliveryCount()).isEqualTo(1);
       assertThatThrownBy(() -> receiver.complete(first))
@@ -144,15 +144,15 @@ class ServiceBusEmulatorTest {
     send("orders", new ServiceBusMessage("aside"));
     send("orders", new ServiceBusMessage("now"));
     try (ServiceBusReceiverClient receiver = receiver("orders")) {
-      receiver.defer(receive(receiver, 1).get(0));
-      ServiceBusReceivedMessage now = receive(receiver, 1).get(0);
+      receiver.defer(receive(receiver, 1).getFirst());
+      ServiceBusReceivedMessage now = receive(receiver, 1).getFirst();
       assertThat(now.getBody()).hasToString("now");
       receiver.complete(now);
       assertThat(emulator.setAside("orders")).isEqualTo(2);
 
       clock.advance(Duration.ofSeconds(61));
 
-      assertThat(receive(receiver, 1).get(0).getBody()).hasToString("later");
+      assertThat(receive(receiver, 1).getFirst().getBody()).hasToString("later");
     }
   }
 
@@ -198,7 +198,7 @@ class ServiceBusEmulatorTest {
     emulator.createQueue("orders", EntityOptions.standard());
     send("orders", new ServiceBusMessage("one"));
     try (ServiceBusReceiverClient receiver = receiver("orders")) {
-      ServiceBusReceivedMessage message = receive(receiver, 1).get(0);
+      ServiceBusReceivedMessage message = receive(receiver, 1).getFirst();
 
       emulator.dropConnections();
 

@@ -29,7 +29,7 @@ class SqsGatewayTest {
       client.receiveMessage(receive);
       List<Message> again = client.receiveMessage(receive).messages();
       assertThat(again).extracting(Message::body).containsExactly("first");
-      client.deleteMessage(r -> r.queueUrl(url).receiptHandle(again.get(0).receiptHandle()));
+      client.deleteMessage(r -> r.queueUrl(url).receiptHandle(again.getFirst().receiptHandle()));
       client.receiveMessage(receive);
 
       assertThat(client.receiveMessage(r -> r.queueUrl(url)).messages())

@@ -73,8 +73,8 @@ class DeadLetterJoinerTest {
     assertThat(letters)
         .extracting(letter -> new String(letter.content().value(), StandardCharsets.ISO_8859_1))
         .containsExactly(body, stored);
-    assertThat(letters.get(0).stored().value()).asString(UTF_8).isEqualTo(stored);
-    assertThat(letters.get(0).diagnosis().reason()).isEqualTo("poison");
+    assertThat(letters.getFirst().stored().value()).asString(UTF_8).isEqualTo(stored);
+    assertThat(letters.getFirst().diagnosis().reason()).isEqualTo("poison");
   }
 
   @Test
@@ -110,8 +110,8 @@ class DeadLetterJoinerTest {
     add(packed.substring(0, 9), length, "bq-error-part=1/2");
     add(packed.substring(9) + "body", length, "bq-error-part=2/2");
 
-    assertThat(body(letters.get(0))).isEqualTo("body");
-    assertThat(letters.get(0).messageHeaders())
+    assertThat(body(letters.getFirst())).isEqualTo("body");
+    assertThat(letters.getFirst().messageHeaders())
         .extracting(header -> header.key() + "=" + new String(header.value(), UTF_8))
         .containsExactly("h=v", "n=7");
   }
@@ -169,7 +169,7 @@ class DeadLetterJoinerTest {
     assertThat(letters)
         .extracting(StoredDeadLetter::state)
         .containsExactly(StoredDeadLetter.State.NOT_LOADED, StoredDeadLetter.State.WHOLE);
-    assertThat(letters.get(0).bytes()).isEqualTo(60);
+    assertThat(letters.getFirst().bytes()).isEqualTo(60);
     assertThat(joiner.firstOpenOffset()).isEqualTo(2);
   }
 
@@ -229,8 +229,8 @@ class DeadLetterJoinerTest {
     }
 
     assertThat(letters).extracting(DeadLetterJoinerTest::body).containsExactly("12");
-    assertThat(letters.get(0).diagnosis().origin()).isEqualTo("sqs:q");
-    assertThat(letters.get(0).converted()).isNotNull();
+    assertThat(letters.getFirst().diagnosis().origin()).isEqualTo("sqs:q");
+    assertThat(letters.getFirst().converted()).isNotNull();
   }
 
   @ParameterizedTest
