@@ -112,28 +112,30 @@ final class Licences {
       complete(component);
     }
     Map<String, byte[]> texts = new TreeMap<>();
-    files.forEach(
-        (library, own) -> own.forEach((name, text) -> texts.put(PLACE + library + "/" + name, text)));
+    files.forEach((library, own) ->
+        own.forEach((name, text) -> texts.put(PLACE + library + "/" + name, text)));
     return texts;
   }
 
   /** Returns each distinct notice among the {@link #texts}, below the names of its libraries. */
   String notices() {
     Map<String, Set<String>> libraries = new LinkedHashMap<>();
-    files.forEach(
-        (library, own) ->
-            own.forEach(
-                (name, text) -> {
-                  if (NOTICE.matcher(name).find()) {
-                    String notice = new String(text, UTF_8).replace("\r", "").strip();
-                    libraries.computeIfAbsent(notice, _ -> new TreeSet<>()).add(library);
-                  }
-                }));
+    files.forEach((library, own) ->
+        own.forEach((name, text) -> {
+          if (NOTICE.matcher(name).find()) {
+            String notice = new String(text, UTF_8).replace("\r", "").strip();
+            libraries.computeIfAbsent(notice, _ -> new TreeSet<>()).add(library);
+          }
+        }));
     return libraries.entrySet().stream()
-        .map(
-            notice ->
-                "\n" + "=".repeat(80) + "\nFrom " + String.join(", ", notice.getValue()) + ":\n\n"
-                    + notice.getKey() + "\n")
+        .map(notice ->
+            "\n"
+                + "=".repeat(80)
+                + "\nFrom "
+                + String.join(", ", notice.getValue())
+                + ":\n\n"
+                + notice.getKey()
+                + "\n")
         .collect(joining());
   }
 
@@ -175,7 +177,8 @@ final class Licences {
 
   private Optional<String> listed(String component) {
     String[] parts = component.split(":");
-    return Optional.ofNullable(listed.getOrDefault(parts[0] + ":" + parts[1], listed.get(parts[0])));
+    return Optional.ofNullable(
+        listed.getOrDefault(parts[0] + ":" + parts[1], listed.get(parts[0])));
   }
 
   private static String spdxOf(String component, List<String> names) {

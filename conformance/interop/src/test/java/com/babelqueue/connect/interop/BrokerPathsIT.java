@@ -86,7 +86,8 @@ class BrokerPathsIT {
     cluster.startSource(from, broker, from, from);
     cluster.startSink(to, broker, from, to);
 
-    assertThat(python.consume(broker.address(), to, 1)).containsExactly(order.seen(ids.getFirst(), 0));
+    assertThat(python.consume(broker.address(), to, 1))
+        .containsExactly(order.seen(ids.getFirst(), 0));
     cluster.rest().delete(from);
     cluster.rest().delete(to);
   }

@@ -70,7 +70,8 @@ final class QuickstartRun implements AutoCloseable {
     kafka = KafkaServer.start();
     screen.step(KAFKA, "Kafka on " + kafka.bootstrapServers());
     if (scenario == Scenario.EXACTLYONCE) {
-      return suggestNextSteps(new CrashCount(kafka, plugins(modules), screen).play(acts.getFirst()));
+      return suggestNextSteps(
+          new CrashCount(kafka, plugins(modules), screen).play(acts.getFirst()));
     }
     startWorker(modules);
     connectors = new Connectors(worker.rest());

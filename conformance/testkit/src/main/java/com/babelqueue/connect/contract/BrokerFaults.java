@@ -110,7 +110,8 @@ final class BrokerFaults {
       deployment.load(sources, Load.FEW.ofEnvelopes());
     }
     boolean losesWrites =
-        fault == Fault.CRASH || (fault == Fault.CRASH_AND_KILL && connectors.getFirst().kind.numbered);
+        fault == Fault.CRASH
+            || (fault == Fault.CRASH_AND_KILL && connectors.getFirst().kind.numbered);
     List<DeployedSink> sinks = deployment.sinks.stream().filter(connectors::contains).toList();
     if (!losesWrites) {
       // No sink can make up for messages that its broker has confirmed and then lost.

@@ -222,7 +222,8 @@ final class FaultScript {
         deployment.awaitRebalance();
         assertThat(worker.rest().pluginVersions())
             .singleElement()
-            .satisfies(version -> assertThat(jars.getFirst().toString()).contains(version + "-plugin"));
+            .satisfies(
+                version -> assertThat(jars.getFirst().toString()).contains(version + "-plugin"));
       }
     }
   }

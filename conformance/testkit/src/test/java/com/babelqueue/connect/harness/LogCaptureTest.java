@@ -22,7 +22,9 @@ class LogCaptureTest {
       MDC.clear();
 
       assertThat(capture.lines()).hasSize(3);
-      assertThat(capture.lines().getFirst()).contains("TRACE org.example.client").contains("canary-1");
+      assertThat(capture.lines().getFirst())
+          .contains("TRACE org.example.client")
+          .contains("canary-1");
       assertThat(capture.events()).isGreaterThanOrEqualTo(4);
     }
   }

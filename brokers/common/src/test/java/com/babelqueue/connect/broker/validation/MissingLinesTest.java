@@ -155,7 +155,8 @@ class MissingLinesTest {
     assertThat(ofSource).anyMatch(error -> error.startsWith("kafka.key must be set"));
     assertThat(lines(errors(connector("ServiceBusSink topics=a"), () -> true)))
         .containsEntry("servicebus.session.id", "${key}");
-    assertThat(errors("ServiceBusSink topics=a").getFirst()).contains("servicebus.session.id=${key}");
+    assertThat(errors("ServiceBusSink topics=a").getFirst())
+        .contains("servicebus.session.id=${key}");
   }
 
   @Test

@@ -167,8 +167,10 @@ class SqsClientsTest {
       assertThat(sts.requests().getFirst().getFirst("Authorization"))
           .contains("Credential=AKID/")
           .contains("/us-east-1/sts/");
-      assertThat(sts.requests().getFirst().getFirst("X-Amz-Security-Token")).isEqualTo("CANARY-TOKEN");
-      assertThat(aws.requests().getFirst().getFirst("Authorization")).contains("Credential=ASIAROLE/");
+      assertThat(sts.requests().getFirst().getFirst("X-Amz-Security-Token"))
+          .isEqualTo("CANARY-TOKEN");
+      assertThat(aws.requests().getFirst().getFirst("Authorization"))
+          .contains("Credential=ASIAROLE/");
       assertThat(aws.requests().getFirst().getFirst("X-Amz-Security-Token"))
           .isEqualTo("CANARY-ROLE-TOKEN");
       assertThat(log.events()).isPositive();

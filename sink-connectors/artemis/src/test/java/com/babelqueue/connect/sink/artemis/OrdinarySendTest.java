@@ -108,7 +108,8 @@ class OrdinarySendTest extends SenderFixture {
     open(RAW);
     deliver(ofKind(BodyKind.AMQP, hex));
 
-    assertThat(received(1).getFirst().getBody(byte[].class)).isEqualTo(HexFormat.of().parseHex(hex));
+    assertThat(received(1).getFirst().getBody(byte[].class))
+        .isEqualTo(HexFormat.of().parseHex(hex));
   }
 
   @ParameterizedTest

@@ -34,7 +34,8 @@ class ManagedServiceSinkTest extends SenderFixture {
 
       assertThat(kinds(List.of(tooLarge, largest))).containsExactly(Kind.REJECTED, Kind.SENT);
       assertThat(outcome(tooLarge).reason()).isEqualTo("too_large");
-      assertThat(amazon.take(queue, 1, LIMIT).getFirst().body()).hasSize(AmazonMqProfile.MESSAGE_BYTES);
+      assertThat(amazon.take(queue, 1, LIMIT).getFirst().body())
+          .hasSize(AmazonMqProfile.MESSAGE_BYTES);
     }
   }
 

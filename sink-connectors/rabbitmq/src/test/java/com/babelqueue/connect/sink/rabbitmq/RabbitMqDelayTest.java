@@ -308,7 +308,12 @@ class RabbitMqDelayTest extends SenderFixture {
     sendFromANewTask(delayed(0, 600_000), delayed(1, 600_000));
 
     assertThat(broker.ready(queue + ".delay.0600000")).isEqualTo(3);
-    assertThat(broker.receive(queue + ".delay.600000", 1, LIMIT).getFirst().getEnvelope().isRedeliver())
+    assertThat(
+            broker
+                .receive(queue + ".delay.600000", 1, LIMIT)
+                .getFirst()
+                .getEnvelope()
+                .isRedeliver())
         .isFalse();
   }
 

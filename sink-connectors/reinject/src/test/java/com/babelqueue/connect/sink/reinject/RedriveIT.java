@@ -130,7 +130,8 @@ class RedriveIT {
     try (LogCapture log = LogCapture.of("The redrive is over")) {
       cluster.run("customers-redrive", settings("customers.dlq"));
       Await.until("the redrive is over", LIMIT, () -> !log.lines().isEmpty());
-      assertThat(log.lines().getFirst()).contains("1 for a compacted topic", "redrive.overwrite=true");
+      assertThat(log.lines().getFirst())
+          .contains("1 for a compacted topic", "redrive.overwrite=true");
       assertThat(cluster.readToEnd("customers")).isEmpty();
 
       cluster.write("customers.dlq", KEY, dead("failed"));

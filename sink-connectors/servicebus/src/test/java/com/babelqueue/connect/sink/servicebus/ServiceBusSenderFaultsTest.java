@@ -90,7 +90,8 @@ class ServiceBusSenderFaultsTest extends SenderFixture {
 
     send(envelopes);
 
-    assertThat(envelopes.getFirst().outcome(LIMIT).detail()).contains("servicebus.session.id=${key}");
+    assertThat(envelopes.getFirst().outcome(LIMIT).detail())
+        .contains("servicebus.session.id=${key}");
   }
 
   /** All of them would be dead letters otherwise. */

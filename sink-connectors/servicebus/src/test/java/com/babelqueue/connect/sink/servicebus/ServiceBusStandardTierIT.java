@@ -76,8 +76,7 @@ class ServiceBusStandardTierIT {
     Map<String, List<String>> back = new TreeMap<>();
     try (TopicReader reader = stage.kafka().reader(BACK)) {
       for (ConsumerRecord<byte[], byte[]> record : reader.read(RECORDS, Stage.LIMIT)) {
-        back.computeIfAbsent(text(record.key()), _ -> new ArrayList<>())
-            .add(text(record.value()));
+        back.computeIfAbsent(text(record.key()), _ -> new ArrayList<>()).add(text(record.value()));
       }
     }
     assertThat(back).isEqualTo(sent);

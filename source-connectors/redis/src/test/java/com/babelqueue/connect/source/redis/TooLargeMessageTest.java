@@ -63,7 +63,12 @@ class TooLargeMessageTest {
       assertThat(
               type.equals("list")
                   ? server.list("orders.dlq").getFirst()
-                  : server.client().xrange("orders.dlq", "-", "+").getFirst().getFields().get("body"))
+                  : server
+                      .client()
+                      .xrange("orders.dlq", "-", "+")
+                      .getFirst()
+                      .getFields()
+                      .get("body"))
           .isEqualTo(LARGE);
     }
   }

@@ -81,7 +81,8 @@ public final class RabbitMqCluster implements AutoCloseable {
     return Await.value(
         "all replicas of queue " + queue + " follow one leader",
         LIMIT,
-        () -> Optional.of(names.indexOf(nodes.getFirst().evaluate(expression))).filter(i -> i >= 0));
+        () ->
+            Optional.of(names.indexOf(nodes.getFirst().evaluate(expression))).filter(i -> i >= 0));
   }
 
   /** Ends a node by SIGKILL. */

@@ -83,7 +83,8 @@ public final class RedisFailover implements AutoCloseable {
           () -> {
             try (Jedis client = new Jedis(sentinel.host(), sentinel.port())) {
               return client.sentinelSentinels(NAME).size() == 2
-                  && "ok".equals(client.sentinelReplicas(NAME).getFirst().get("master-link-status"));
+                  && "ok"
+                      .equals(client.sentinelReplicas(NAME).getFirst().get("master-link-status"));
             }
           });
     }

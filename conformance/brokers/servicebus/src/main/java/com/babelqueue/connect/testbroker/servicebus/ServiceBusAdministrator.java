@@ -27,7 +27,9 @@ record ServiceBusAdministrator(ServiceBusTestBroker broker) implements Administr
     // Who may manage may do everything.
     String key =
         ServiceBusEmulator.KEY_NAME
-            + (claims.contains("Manage") ? "" : "-" + (claims.isEmpty() ? "None" : claims.getFirst()));
+            + (claims.contains("Manage")
+                ? ""
+                : "-" + (claims.isEmpty() ? "None" : claims.getFirst()));
     return Map.of(
         userSetting(), ServiceBusServer.connectionString(broker.address(), key, "limited"));
   }
