@@ -22,14 +22,15 @@ final class Admission {
   Admission(
       Settlements settlements,
       DeliveryTracking tracking,
-      RedeliveryCheck redeliveries,
+      HeldMessages held,
       GroupOrder groups,
       LastDeliveries lastDeliveries,
+      TaskLog log,
       SourceMetrics metrics,
       MessageMapping mapping) {
     this.settlements = settlements;
     this.tracking = tracking;
-    this.redeliveries = redeliveries;
+    this.redeliveries = new RedeliveryCheck(tracking, settlements, held, log, metrics);
     this.groups = groups;
     this.lastDeliveries = lastDeliveries;
     this.metrics = metrics;

@@ -25,7 +25,7 @@ final class ConnectReports {
   private final Deduplication deduplication;
   private final HeldMessages held;
   private final LastDeliveries lastDeliveries;
-  private final MessageLog log;
+  private final TaskLog log;
   private final SourceMetrics metrics;
   private final MessageMapping mapping;
 
@@ -45,7 +45,7 @@ final class ConnectReports {
       Deduplication deduplication,
       HeldMessages held,
       LastDeliveries lastDeliveries,
-      MessageLog log,
+      TaskLog log,
       SourceMetrics metrics,
       MessageMapping mapping) {
     this.mapper = mapper;

@@ -11,7 +11,7 @@ final class EndedHolds {
   private final Settlements settlements;
   private final HeldMessages held;
   private final GroupOrder groups;
-  private final MessageLog log;
+  private final TaskLog log;
   private final MessageMapping mapping;
   private final Admission admission;
   private final ConnectReports reports;
@@ -21,7 +21,7 @@ final class EndedHolds {
       Settlements settlements,
       HeldMessages held,
       GroupOrder groups,
-      MessageLog log,
+      TaskLog log,
       MessageMapping mapping,
       Admission admission,
       ConnectReports reports) {

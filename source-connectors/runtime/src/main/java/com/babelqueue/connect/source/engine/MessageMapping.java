@@ -37,7 +37,7 @@ final class MessageMapping {
   private final HeldMessages held;
   private final LastDeliveries lastDeliveries;
   private final RecordHandoff handoff;
-  private final MessageLog log;
+  private final TaskLog log;
   private final SourceMetrics metrics;
 
   MessageMapping(
@@ -50,7 +50,7 @@ final class MessageMapping {
       HeldMessages held,
       LastDeliveries lastDeliveries,
       RecordHandoff handoff,
-      MessageLog log,
+      TaskLog log,
       SourceMetrics metrics) {
     this.mapper = mapper;
     this.drops = drops;
@@ -170,7 +170,7 @@ final class MessageMapping {
     write(before);
     handoff.fail(
         ConnectErrors.data(
-            "Task " + log.task() + " stops at " + message + ": " + MessageLog.describe(poison)));
+            "Task " + log.task() + " stops at " + message + ": " + TaskLog.describe(poison)));
   }
 
   void mapAgain(InFlightMessage message, Function<Delivery, RecordMappingResult> decision) {
@@ -263,7 +263,7 @@ final class MessageMapping {
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
       // Some of these messages may have no record. They would stay in flight, and a stream's
       // offset would skip them, so only a new task can deliver them.
-      throw ConnectErrors.fatal("Task " + log.task() + " failed unexpectedly; restart it", e);
+      throw log.fatal("failed unexpectedly; restart it", e);
     }
   }
 

@@ -1,6 +1,5 @@
 package com.babelqueue.connect.source.engine;
 
-import com.babelqueue.connect.broker.retry.RepeatedWarnings;
 import com.babelqueue.connect.source.engine.InFlightMessage.State;
 import com.babelqueue.connect.source.offsets.DeliveryTracking;
 import java.time.Duration;
@@ -19,28 +18,25 @@ final class RedeliveryCheck {
    */
   private static final Duration ALONE_AFTER = Duration.ofSeconds(2);
 
-  private final String task;
   private final DeliveryTracking tracking;
   private final Settlements settlements;
   private final HeldMessages held;
-  private final RepeatedWarnings warnings;
+  private final TaskLog log;
   private final SourceMetrics metrics;
 
   /** Each queue's possible redelivery, which waits to be compared with the next delivery. */
   private final Map<String, InFlightMessage> waiting = new HashMap<>();
 
   RedeliveryCheck(
-      String task,
       DeliveryTracking tracking,
       Settlements settlements,
       HeldMessages held,
-      RepeatedWarnings warnings,
+      TaskLog log,
       SourceMetrics metrics) {
-    this.task = task;
     this.tracking = tracking;
     this.settlements = settlements;
     this.held = held;
-    this.warnings = warnings;
+    this.log = log;
     this.metrics = metrics;
   }
 
@@ -76,11 +72,11 @@ final class RedeliveryCheck {
     metrics.redeliveriesSkipped.increment();
     if (message.isSkippedOnAssumption()) {
       metrics.redeliveriesAssumed.increment();
-      warnings.warn(
+      log.warn(
           "assumed",
           "Task {} skips {} as a redelivery on its content alone: Kafka has a message with the same content, and no two equal messages have been seen on this queue. If equal messages can occur, set"
               + " identical.messages=may-duplicate",
-          task,
+          log.task(),
           message);
     }
   }

@@ -17,7 +17,7 @@ final class RefusedMessages {
   private final DroppedRecords drops;
   private final Settlements settlements;
   private final RecordHandoff handoff;
-  private final MessageLog log;
+  private final TaskLog log;
   private final MessageMapping mapping;
   private final ConnectReports reports;
 
@@ -26,7 +26,7 @@ final class RefusedMessages {
       DroppedRecords drops,
       Settlements settlements,
       RecordHandoff handoff,
-      MessageLog log,
+      TaskLog log,
       MessageMapping mapping,
       ConnectReports reports) {
     this.mapper = mapper;
@@ -96,7 +96,7 @@ final class RefusedMessages {
           log.task(),
           messages.get(0),
           delay.toSeconds(),
-          MessageLog.describe(Poison.OF_REFUSED),
+          TaskLog.describe(Poison.OF_REFUSED),
           refusalAdvice());
     }
   }

@@ -4,8 +4,6 @@ import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.idempotency.Deduplicator;
 import com.babelqueue.connect.broker.retry.Backoff;
 import com.babelqueue.connect.broker.retry.RepeatedWarnings;
-import com.babelqueue.connect.broker.settings.TaskSettings;
-import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.Receiver;
@@ -71,6 +69,7 @@ public final class SourceEngine {
   private final ReceiverConnection connection;
   private final ProducerWatch watch;
   private final RepeatedWarnings warnings;
+  private final TaskLog log;
   private final ReceiveThrottle backpressure;
   private final SourceMetrics metrics;
   private final LongSupplier ticker;
@@ -95,13 +94,14 @@ public final class SourceEngine {
       Executor settlers,
       SourceMetrics metrics,
       LongSupplier ticker) {
-    this.name = TaskSettings.name(config);
     this.receiver = receiver;
     this.handoff = handoff;
     this.tracking = tracking;
     this.metrics = metrics;
     this.ticker = ticker;
     this.warnings = new RepeatedWarnings(LOG, ticker);
+    this.log = new TaskLog(config, warnings, metrics);
+    this.name = log.task();
     this.connection =
         new ReceiverConnection(name, search, receiver, backoffs.get(), warnings, metrics, ticker);
     this.watch = new ProducerWatch(name, config.originalsStrings(), handoff, metrics, ticker);
@@ -132,9 +132,6 @@ public final class SourceEngine {
             settlements,
             metrics,
             ticker);
-    RedeliveryCheck redeliveries =
-        new RedeliveryCheck(name, tracking, settlements, held, warnings, metrics);
-    MessageLog log = new MessageLog(name, warnings, metrics);
     this.mapping =
         new MessageMapping(
             mapper,
@@ -149,8 +146,7 @@ public final class SourceEngine {
             log,
             metrics);
     this.admission =
-        new Admission(
-            settlements, tracking, redeliveries, groups, lastDeliveries, metrics, mapping);
+        new Admission(settlements, tracking, held, groups, lastDeliveries, log, metrics, mapping);
     this.intake =
         new DeliveryIntake(
             mapper,
@@ -367,7 +363,7 @@ public final class SourceEngine {
 
   /** Fails the task and closes the engine, when the engine's thread ends unexpectedly. */
   void fail(Throwable cause) {
-    handoff.fail(ConnectErrors.fatal("Task " + name + " failed unexpectedly", cause));
+    handoff.fail(log.fatal("failed unexpectedly", cause));
     close();
   }
 
@@ -469,8 +465,7 @@ public final class SourceEngine {
     tracking.connectionLost();
     BrokerException cause = connection.lost(failure);
     if (!cause.isRetriable()) {
-      handoff.fail(
-          ConnectErrors.fatal("Task " + name + " cannot go on: " + cause.getMessage(), cause));
+      handoff.fail(log.fatal("cannot go on: " + cause.getMessage(), cause));
     }
   }
 

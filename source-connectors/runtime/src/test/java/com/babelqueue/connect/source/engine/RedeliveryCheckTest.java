@@ -39,7 +39,7 @@ class RedeliveryCheckTest {
         }
       };
 
-  private final RedeliveryCheck check = new RedeliveryCheck("0", tracking, null, held, null, null);
+  private final RedeliveryCheck check = new RedeliveryCheck(tracking, null, held, null, null);
 
   @Test
   void isComparedWithItsQueuesNextDeliveryAndStaysAheadOfIt() {

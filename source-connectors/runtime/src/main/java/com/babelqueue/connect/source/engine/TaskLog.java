@@ -1,19 +1,23 @@
 package com.babelqueue.connect.source.engine;
 
 import com.babelqueue.connect.broker.retry.RepeatedWarnings;
+import com.babelqueue.connect.broker.settings.TaskSettings;
+import com.babelqueue.connect.logging.ConnectErrors;
+import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.mapping.Poison;
+import org.apache.kafka.connect.errors.ConnectException;
 
 /**
- * Logs what happens to single messages, and counts the reasons that {@code status} shows. Owned by
- * the engine's thread.
+ * Words a task's failures and its warnings about single messages, and counts the reasons that
+ * {@code status} shows. Owned by the engine's thread.
  */
-final class MessageLog {
+final class TaskLog {
   private final String name;
   private final RepeatedWarnings warnings;
   private final SourceMetrics metrics;
 
-  MessageLog(String name, RepeatedWarnings warnings, SourceMetrics metrics) {
-    this.name = name;
+  TaskLog(SourceConfig config, RepeatedWarnings warnings, SourceMetrics metrics) {
+    this.name = TaskSettings.name(config);
     this.warnings = warnings;
     this.metrics = metrics;
   }
@@ -21,6 +25,11 @@ final class MessageLog {
   /** Returns the task's name. */
   String task() {
     return name;
+  }
+
+  /** Returns the exception that fails the task; the text follows the task's name. */
+  ConnectException fatal(String what, Throwable cause) {
+    return ConnectErrors.fatal("Task " + name + " " + what, cause);
   }
 
   /** Logs a warning, or adds it to the sum of its kind if that kind has just been logged. */
