@@ -6,6 +6,7 @@ import com.babelqueue.connect.source.ScriptedBroker;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.TestEnvelopes;
 import com.babelqueue.connect.source.TestTicker;
+import com.babelqueue.connect.source.offsets.TransactionsOfConnect;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -63,28 +64,28 @@ class SourceEngineTest {
   }
 
   @Test
-  void aFilteredOrToleratedRecordIsSettledByDefault() throws Exception {
-    assertThat(dropOne("settle").settled).hasSize(1);
+  void acknowledgesAFilteredRecordByDefault() throws Exception {
+    assertThat(dropOne().settled).hasSize(1);
   }
 
   @Test
   void aDroppedRecordCanBeRejected() throws Exception {
-    ScriptedBroker broker = dropOne("reject");
+    ScriptedBroker broker = dropOne(SourceConfig.DROPPED_RECORDS.key(), "reject");
 
     assertThat(broker.rejected).hasSize(1);
     assertThat(broker.settled).isEmpty();
   }
 
   @Test
-  void aDroppedRecordCanBeHandedBack() throws Exception {
-    ScriptedBroker broker = dropOne("release");
+  void aDroppedRecordCanBeRequeued() throws Exception {
+    ScriptedBroker broker = dropOne(SourceConfig.DROPPED_RECORDS.key(), "release");
 
     assertThat(broker.released).isNotEmpty();
     assertThat(broker.settled).isEmpty();
   }
 
-  private static ScriptedBroker dropOne(String policy) throws InterruptedException {
-    EngineWalk walk = EngineWalk.over(SourceConfig.DROPPED_RECORDS.key(), policy);
+  private static ScriptedBroker dropOne(String... settings) throws InterruptedException {
+    EngineWalk walk = EngineWalk.over(settings);
     walk.broker.sendMany(1);
     walk.drop(walk.poll());
     walk.settleDue();
@@ -95,7 +96,9 @@ class SourceEngineTest {
 
   @Test
   void twoIdenticalMessagesStayTwoInExactlyOnceMode() throws Exception {
-    EngineWalk walk = EngineWalk.over();
+    TestTicker ticker = new TestTicker();
+    TransactionsOfConnect kafka = new TransactionsOfConnect();
+    EngineWalk walk = new EngineWalk(ticker, new ScriptedBroker(ticker), kafka);
     walk.broker.send(TestEnvelopes.numbered(1));
     walk.broker.send(TestEnvelopes.numbered(1));
 
@@ -103,9 +106,10 @@ class SourceEngineTest {
 
     // Connect keeps pending records of a transaction in a map keyed by equality.
     assertThat(new HashSet<>(records)).hasSize(2);
-    assertThat(records.get(0).sourceOffset()).isNotEqualTo(records.get(1).sourceOffset());
+    kafka.commit(records);
     walk.acknowledge(records);
     walk.settleDue();
+    assertThat(kafka.records).hasSize(2);
     assertThat(walk.broker.settled).hasSize(2);
   }
 
