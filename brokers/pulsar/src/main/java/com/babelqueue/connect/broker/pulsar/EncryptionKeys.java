@@ -3,6 +3,7 @@ package com.babelqueue.connect.broker.pulsar;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.pulsar.internal.CryptoProvider;
 import com.babelqueue.connect.broker.pulsar.internal.Decryption;
 import com.babelqueue.connect.config.AsciiText;
 import com.babelqueue.connect.config.Setting;
@@ -100,11 +101,14 @@ public final class EncryptionKeys implements CryptoKeyReader {
   }
 
   /**
-   * Reads all keys.
+   * Reads all keys. Call it before a client uses them.
    *
    * @throws BrokerException naming the setting if a key cannot be read
    */
   public void load() throws BrokerException {
+    if (!isEmpty()) {
+      CryptoProvider.load();
+    }
     for (String name : files.keySet()) {
       if (key(name).length == 0) {
         throw BrokerException.misconfigured(
