@@ -112,6 +112,7 @@ nav:
   - Development:
       - Contributing: development/contributing.md
       - Architecture: development/architecture.md
+      - Promises and facts: development/promises.md
       - Testing: development/testing.md
       - Test servers: development/test-servers.md
       - Guarantees and their tests: development/guarantees.md

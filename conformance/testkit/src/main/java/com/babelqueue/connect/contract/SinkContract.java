@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The promises of every sink (SINK-1 to SINK-5 in docs/development/architecture.md), checked on the
+ * The promises of every sink (SINK-1 to SINK-5 in docs/development/promises.md), checked on the
  * built plugin jar in a real worker against a real broker. A broker's module subclasses it, names
  * its {@link TestBroker} and lists its {@link #capabilities}.
  *

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The promises of every source (SOURCE-1 to SOURCE-8 in docs/development/architecture.md), checked
- * on the built plugin jar in a real worker against a real broker. A broker's module subclasses it,
+ * The promises of every source (SOURCE-1 to SOURCE-8 in docs/development/promises.md), checked on
+ * the built plugin jar in a real worker against a real broker. A broker's module subclasses it,
  * names its {@link TestBroker} and lists its {@link #capabilities}.
  *
  * <p>This class is the list of the tests and of what each one needs. The steps are in one scenario

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a sink task: accepts records, keeps the sender busy within its limits, and tells Connect
- * what is confirmed (SINK-1 to SINK-5 in docs/development/architecture.md).
+ * what is confirmed (SINK-1 to SINK-5 in docs/development/promises.md).
  *
  * <p>Everything runs on the task thread; outcomes from other threads wait in {@link OutcomeQueue}.
  * While work is pending, Connect is asked to call again soon.
