@@ -25,7 +25,7 @@ class FailoverLookupTest {
           client, List.of("http://" + address(first), "http://" + address(second)));
 
       for (int i = 0; i < 2; i++) {
-        assertThat(SourceClient.topicsOf(client, "public/default").get())
+        assertThat(SourceClient.topicsOf(client, "public/namespace-" + i).get())
             .containsExactly(TOPIC + "first");
       }
     } finally {
@@ -34,7 +34,7 @@ class FailoverLookupTest {
     }
   }
 
-  /** Pulsar's client would fail one of the two requests. */
+  /** Pulsar's client would fail one of the two requests. They differ, or it might merge them. */
   @Test
   void noRequestFailsWhileAHostIsDown() throws Exception {
     HttpServer up = listing("first");
@@ -44,7 +44,7 @@ class FailoverLookupTest {
       FailoverLookup.install(client, List.of(down, "http://" + address(up)));
 
       for (int i = 0; i < 2; i++) {
-        assertThat(SourceClient.topicsOf(client, "public/default").get()).hasSize(1);
+        assertThat(SourceClient.topicsOf(client, "public/namespace-" + i).get()).hasSize(1);
       }
     } finally {
       up.stop(0);
