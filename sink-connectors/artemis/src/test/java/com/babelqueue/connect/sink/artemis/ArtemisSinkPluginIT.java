@@ -8,7 +8,7 @@ import com.babelqueue.connect.testbroker.artemis.ArtemisTestBroker;
 class ArtemisSinkPluginIT extends SinkPluginContract {
   ArtemisSinkPluginIT() {
     super(
-        12,
+        14,
         "jakarta/jms/Message.class",
         "META-INF/services/org/apache/qpid/jms/provider/failover",
         "META-INF/services/org/apache/qpid/jms/sasl/SCRAM-SHA-512");

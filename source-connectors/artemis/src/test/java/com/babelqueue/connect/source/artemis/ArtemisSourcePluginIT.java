@@ -8,7 +8,7 @@ import com.babelqueue.connect.testbroker.artemis.ArtemisTestBroker;
 class ArtemisSourcePluginIT extends SourcePluginContract {
   ArtemisSourcePluginIT() {
     super(
-        12,
+        14,
         "jakarta/jms/Message.class",
         "META-INF/services/org/apache/qpid/jms/provider/failover",
         "META-INF/services/org/apache/qpid/jms/sasl/SCRAM-SHA-512");
