@@ -4,15 +4,19 @@ import com.babelqueue.connect.transforms.EcmaSyntax.Form;
 import com.networknt.schema.SchemaException;
 import com.networknt.schema.regex.RegularExpression;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A schema's regular expression, matched by Java's engine with a limit on the characters that it
- * reads. The two {@link Form forms} give the same verdicts, and the fast one is used where it
- * works. Not thread-safe.
+ * A schema's regular expression. Java's engine is the faster one, and matches it with a limit on
+ * the characters that it reads. Where that engine backtracks too much or overflows the stack, RE2/J
+ * decides in linear time. All {@link Form forms} give the same verdicts. Not thread-safe.
  */
 final class BoundedPattern implements RegularExpression {
   /** About a tenth of a second. Without it, a short hostile text could use the whole budget. */
   private static final long MAX_READS = 10_000_000;
+
+  /** The same where RE2/J can take over. */
+  private static final long MAX_READS_BEFORE_LINEAR = 20_000;
 
   /** The further reads allowed for each pair of a character in the text and one in the pattern. */
   private static final long READS_PER_PAIR = 4;
@@ -26,6 +30,7 @@ final class BoundedPattern implements RegularExpression {
   private final Pattern fast;
   private final Pattern general;
   private final boolean testsSpaces;
+  private final com.google.re2j.@Nullable Pattern linear;
   private final long readsPerCharacter;
   private final ValidationBudget budget;
 
@@ -36,6 +41,7 @@ final class BoundedPattern implements RegularExpression {
     this.fast = EcmaSyntax.compile(regex, Form.FAST);
     this.general = EcmaSyntax.compile(regex, Form.GENERAL);
     this.testsSpaces = EcmaSyntax.testsSpaces(regex);
+    this.linear = EcmaSyntax.compileLinear(regex);
     this.readsPerCharacter = READS_PER_PAIR * (regex.length() + 1);
     this.budget = budget;
   }
@@ -47,25 +53,48 @@ final class BoundedPattern implements RegularExpression {
    */
   @Override
   public boolean matches(String text) {
+    long linearReads = linear == null ? 0 : (text.length() + 1L) * linear.programSize();
+    long spareReads = (budget.readsLeft() - linearReads) / 4;
+    if (linear == null || spareReads <= 0) {
+      return backtrack(text, MAX_READS + readsPerCharacter * text.length());
+    }
+    try {
+      return backtrack(
+          text, Math.min(spareReads, MAX_READS_BEFORE_LINEAR + readsPerCharacter * text.length()));
+    } catch (TooManyReads | StackOverflowError e) {
+      budget.read(linearReads);
+      return linear.matcher(text).find();
+    }
+  }
+
+  private boolean backtrack(String text, long maxReads) {
     if (text.length() < overflowLength) {
       try {
-        return find(text, Form.FAST);
+        return find(text, Form.FAST, maxReads);
       } catch (UnicodeSpace e) {
         // The text is matched again below.
       } catch (StackOverflowError e) {
         overflowLength = Math.max(text.length() / 10 * 9, MIN_OVERFLOW_LENGTH);
       }
     }
-    return find(text, Form.GENERAL);
+    return find(text, Form.GENERAL, maxReads);
   }
 
-  private boolean find(String text, Form form) {
-    long maxReads = Math.min(budget.readsLeft(), MAX_READS + readsPerCharacter * text.length());
-    CountingText counting = new CountingText(text, form, maxReads);
+  private boolean find(String text, Form form, long maxReads) {
+    CountingText counting = new CountingText(text, form, Math.min(budget.readsLeft(), maxReads));
     try {
       return (form == Form.FAST ? fast : general).matcher(counting).find();
     } finally {
       budget.read(READS_PER_MATCHER + counting.reads);
+    }
+  }
+
+  /** The validator would log any other type of exception, with member names from the payload. */
+  private static final class TooManyReads extends SchemaException {
+    private static final long serialVersionUID = 1L;
+
+    TooManyReads() {
+      super("The pattern takes too long");
     }
   }
 
@@ -94,8 +123,7 @@ final class BoundedPattern implements RegularExpression {
     @Override
     public char charAt(int index) {
       if (++reads > maxReads) {
-        // The library logs any other exception, with member names from the payload.
-        throw new SchemaException("The pattern takes too long");
+        throw new TooManyReads();
       }
       char c = text.charAt(index);
       if (EcmaSyntax.isUnicodeSpace(c, testsSpaces) && form == Form.FAST) {

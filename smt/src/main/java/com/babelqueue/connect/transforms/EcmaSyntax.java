@@ -6,14 +6,15 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Translates a regular expression of ECMA-262, with the flag {@code u}, into one of Java that finds
- * a match in the same texts. It refuses syntax that only Java knows, except for the most common:
- * flags at the start, {@code \A} and {@code \z}. Used once, by one thread.
+ * Translates a regular expression of ECMA-262, with the flag {@code u}, into one of Java or RE2/J
+ * that finds a match in the same texts. It refuses syntax that only Java knows, except for the most
+ * common: flags at the start, {@code \A} and {@code \z}. Used once, by one thread.
  */
 final class EcmaSyntax {
-  /** The two translations of a pattern. */
+  /** The translations of a pattern. */
   enum Form {
     /**
      * Keeps Java's fast {@code .} and {@code \s}, so it is wrong for text with a {@link
@@ -22,11 +23,23 @@ final class EcmaSyntax {
     FAST,
 
     /** Right for all text, and repeats groups in batches, which take little stack space. */
-    GENERAL
+    GENERAL,
+
+    /** For RE2/J, which takes linear time, but has no lookarounds or backreferences. */
+    LINEAR
   }
 
-  private static final String IN_LINE = "[^\\n\\r\\u2028\\u2029]";
-  private static final String SPACES = "\\s\\p{Z}\\uFEFF";
+  private static final String IN_LINE = "[^\\n\\r\\x{2028}\\x{2029}]";
+
+  // RE2/J has no class within a class. The last escape keeps a following hyphen literal.
+  private static final String SPACE_RANGES =
+      "\\x0B\\xA0\\x{1680}\\x{2000}-\\x{200A}\\x{2028}\\x{2029}\\x{202F}\\x{205F}\\x{3000}\\x{FEFF}\\s";
+  private static final String OTHER_RANGES =
+      "\\x00-\\x08\\x0E-\\x1F\\x21-\\x9F\\xA1-\\x{167F}\\x{1681}-\\x{1FFF}\\x{200B}-\\x{2027}"
+          + "\\x{202A}-\\x{202E}\\x{2030}-\\x{205E}\\x{2060}-\\x{2FFF}\\x{3001}-\\x{FEFE}\\x{FF00}-\\x{10FFFF}\\d";
+
+  /** The most atoms for RE2/J, which copies an atom for each repetition that a count allows. */
+  private static final int MAX_LINEAR_ATOMS = 5_000;
 
   /** The repetitions of a group that are on the stack at a time. */
   private static final int BATCH = 200;
@@ -36,7 +49,7 @@ final class EcmaSyntax {
 
   private static final Pattern ANY_CHARACTER = Pattern.compile("(?<!\\\\)\\[\\\\s\\\\S]");
   private static final Pattern ASSERTION = Pattern.compile("[$^]|\\\\[bBAz]");
-  private static final Pattern FLAGS = Pattern.compile("\\(\\?([ims]+)\\)");
+  private static final Pattern FLAGS = Pattern.compile("(\\^?)\\(\\?([ims]+)\\)");
   private static final Pattern LOOKAROUND = Pattern.compile("\\(\\?(<?)[=!]");
   private static final Pattern MODIFIERS = Pattern.compile("\\(\\?([ims]*)(?:-([ims]+))?:");
   private static final Pattern CAPTURE = Pattern.compile("\\((?:\\?<([\\p{L}\\w$]+)>|(?!\\?))");
@@ -63,6 +76,8 @@ final class EcmaSyntax {
 
   private int position;
   private int groupCount;
+  private double atoms;
+  private boolean hasProperty;
 
   /** Whether Java would read on past the end of a class, as in {@code [a[b]]} or {@code []a]}. */
   private boolean hasAmbiguousClass;
@@ -84,10 +99,7 @@ final class EcmaSyntax {
    */
   static Pattern compile(String regex, Form form) {
     EcmaSyntax syntax = new EcmaSyntax(regex, form);
-    String flags = syntax.take(FLAGS) ? syntax.token.group(1) : "";
-    Scope scope = new Scope(flags.contains("m"), flags.contains("s"), false);
-    String java = (flags.contains("i") ? "(?iu)" : "") + syntax.alternatives(scope, true);
-    syntax.require(syntax.position == regex.length(), "has a ) that closes no group");
+    String java = syntax.translate();
     // Java searches and looks behind by whole code points only if a supplementary one follows.
     boolean seesHalfPairs = java.contains("(?<") || java.contains("(?!");
     try {
@@ -101,6 +113,32 @@ final class EcmaSyntax {
   static boolean testsSpaces(String regex) {
     String rest = ANY_CHARACTER.matcher(regex).replaceAll("");
     return rest.contains("\\s") || rest.contains("\\S");
+  }
+
+  /** Compiles a valid pattern for RE2/J. Returns null if that library cannot match it. */
+  static com.google.re2j.@Nullable Pattern compileLinear(String regex) {
+    EcmaSyntax syntax = new EcmaSyntax(regex, Form.LINEAR);
+    String re2 = syntax.translate();
+    // RE2/J knows only the characters of Unicode 6.
+    if (syntax.hasProperty || syntax.atoms > MAX_LINEAR_ATOMS) {
+      return null;
+    }
+    try {
+      return com.google.re2j.Pattern.compile(re2);
+    } catch (com.google.re2j.PatternSyntaxException e) {
+      // This includes the flags (?iu). RE2/J has its own rules for case.
+      return null;
+    }
+  }
+
+  private String translate() {
+    boolean flagged = take(FLAGS);
+    String anchor = flagged ? token.group(1) : "";
+    String flags = flagged ? token.group(2) : "";
+    Scope scope = new Scope(flags.contains("m"), flags.contains("s"), false);
+    String rest = alternatives(scope, anchor.isEmpty());
+    require(position == regex.length(), "has a ) that closes no group");
+    return anchor + (flags.contains("i") ? "(?iu)" : "") + rest;
   }
 
   /** Whether the fast form of a pattern may be wrong for this character. */
@@ -122,6 +160,9 @@ final class EcmaSyntax {
   /** Translates an assertion, or an atom with its quantifier. */
   private String term(Scope scope, boolean startsMatch) {
     if (take(ASSERTION)) {
+      if (form == Form.LINEAR && token.group().startsWith("\\")) {
+        return token.group();
+      }
       return switch (token.group()) {
         case "^" -> scope.multiline ? "(?<!" + IN_LINE + ")" : "^";
         case "$" -> scope.multiline ? "(?!" + IN_LINE + ")" : "\\z";
@@ -134,8 +175,16 @@ final class EcmaSyntax {
       boolean behind = !token.group(1).isEmpty();
       return token.group() + groupBody(new Scope(scope.multiline, scope.dotAll, behind));
     }
+    double before = atoms++;
     String atom = atom(scope);
-    return take(QUANTIFIER) ? repeated(atom, scope, startsMatch) : atom;
+    if (!take(QUANTIFIER)) {
+      return atom;
+    }
+    if (token.group(1) != null) {
+      String count = token.group(token.group(3).isEmpty() ? 1 : 3);
+      atoms += (atoms - before) * Double.parseDouble(count);
+    }
+    return repeated(atom, scope, startsMatch);
   }
 
   private String repeated(String atom, Scope scope, boolean startsMatch) {
@@ -156,7 +205,7 @@ final class EcmaSyntax {
       // A search finds .*a wherever it finds a, and the shorter one is not quadratic.
       return atom + "{" + min + "}";
     }
-    if (form == Form.FAST || atom.length() > MAX_BATCHED_LENGTH) {
+    if (form != Form.GENERAL || atom.length() > MAX_BATCHED_LENGTH) {
       return atom + quantifier;
     }
     // An atomic group or a possessive quantifier frees its stack space. The original quantifier
@@ -209,7 +258,7 @@ final class EcmaSyntax {
     require(
         next != ']' || !hasAmbiguousClass,
         "has a class within a class, or a stray ]; write one class, and \\] for a bracket");
-    return character();
+    return character(false);
   }
 
   private String groupBody(Scope scope) {
@@ -231,14 +280,15 @@ final class EcmaSyntax {
           !take("&&"),
           "has && in a class, which is no intersection in ECMA-262; list the characters");
       hasAmbiguousClass |= regex.charAt(position) == '[';
-      java.append(take("[") ? "\\[" : take("&") ? "\\&" : character());
+      java.append(take("[") ? "\\[" : take("&") ? "\\&" : character(true));
     }
     return java + "]";
   }
 
   /** Translates a literal character or an escape. */
-  private String character() {
+  private String character(boolean inClass) {
     if (take(PROPERTY)) {
+      hasProperty = true;
       return token.group(1)
           + "{"
           + (token.group(2) == null ? property() : "sc=" + token.group(3))
@@ -247,13 +297,15 @@ final class EcmaSyntax {
     if (take(ESCAPE)) {
       String escape = token.group();
       return switch (escape.charAt(1)) {
-        case 's' -> form == Form.FAST ? escape : "[" + SPACES + "]";
-        case 'S' -> form == Form.FAST ? escape : "[^" + SPACES + "]";
+        case 's', 'S' -> spaces(escape, inClass);
         case 'v' -> "\\x0B";
         case 'b' -> "\\x08";
         case '0' -> "\\x00";
         case 'c' -> "\\x{" + Integer.toHexString(escape.charAt(2) % 32) + "}";
-        case 'u' -> escape.replace("u{", "x{");
+        case 'u' ->
+            escape.length() == 6 && !escape.contains("{")
+                ? "\\x{" + escape.substring(2) + "}"
+                : escape.replace("u{", "x{");
         default -> escape;
       };
     }
@@ -265,6 +317,17 @@ final class EcmaSyntax {
             + regex.substring(start, Math.min(start + 2, regex.length()))
             + " in a form that ECMA-262 lacks; rewrite it");
     return regex.substring(start, position);
+  }
+
+  private String spaces(String escape, boolean inClass) {
+    if (form == Form.FAST) {
+      return escape;
+    }
+    boolean negated = escape.equals("\\S");
+    if (!inClass) {
+      return (negated ? "[^" : "[") + SPACE_RANGES + "]";
+    }
+    return negated ? OTHER_RANGES : SPACE_RANGES;
   }
 
   /** Returns Java's name for the property. Its POSIX names, such as Alpha, are for ASCII only. */

@@ -43,6 +43,7 @@ class BoundedPatternTest {
         arguments("^(?s:.).$", "\na", "\n\n"),
         arguments("(?is)^x$|^a.b$", "A\nB", "A\n\nB"),
         arguments("(?m)\\Aa$\\n^b\\z", "a\nb", "a\nb\n"),
+        arguments("^(?i).*a$", "bA", "\nA"),
         arguments("(?m:^a$)", "b\ra\u2028", "ba"),
         arguments("a{2,}b", "caaab", "cab"));
   }
@@ -52,6 +53,47 @@ class BoundedPatternTest {
   void meansWhatEcma262Says(String regex, String matching, String other) {
     assertThat(matches(regex, matching)).isTrue();
     assertThat(matches(regex, other)).isFalse();
+    var linear = EcmaSyntax.compileLinear(regex);
+    if (linear != null) {
+      assertThat(linear.matcher(matching).find()).isTrue();
+      assertThat(linear.matcher(other).find()).isFalse();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"\\s", "\\S", "[\\s-]", "[^\\s]", "[\\S-]", "[^\\S\\n]", "."})
+  void allFormsAgreeOnSpaces(String regex) {
+    var linear = EcmaSyntax.compileLinear(regex);
+    Pattern general = EcmaSyntax.compile(regex, Form.GENERAL);
+    Pattern java =
+        Pattern.compile(
+            regex.equals(".")
+                ? "[^\n\r\u2028\u2029]"
+                : regex.replace("\\s", "[\\s\\p{Z}\uFEFF]").replace("\\S", "[^\\s\\p{Z}\uFEFF]"));
+    for (int c = 0; c <= 0x10000; c++) {
+      String text = Character.toString(c);
+      boolean expected = java.matcher(text).find();
+      if (general.matcher(text).find() != expected || linear.matcher(text).find() != expected) {
+        throw new AssertionError("The forms differ for U+" + Integer.toHexString(c));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        "^(\\w+\\s*){1,10}$; thequickbrownfox; 3; !; false",
+        "^\\w+([.-]?\\w+)*@\\w+$; abcd; 500; !; false",
+        "(\\w+)@(\\w+)|D$; QUJD; 5000; D; true",
+        "^(a+)+$|b$; a; 100000; b; true"
+      })
+  void decidesInLinearStepsWhereBacktrackingWouldNotEnd(
+      String regex, String unit, int count, String end, boolean verdict) {
+    String text = unit.repeat(count) + end;
+
+    assertThat(matches(regex, text)).isEqualTo(verdict);
+    assertThat(budget.steps()).isLessThan(5_000 + 30L * text.length());
   }
 
   @ParameterizedTest
@@ -106,7 +148,7 @@ class BoundedPatternTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"'^(a+){1,50}$', 60", "^(a*)*\\1$, 60", "aa*b, 100000"})
+  @CsvSource({"'^(?!b)(a+){1,50}$', 60", "^(a*)*\\1$, 60", "aa*(?=b), 100000"})
   void stopsAHostileTextLongBeforeTheBudgetIsUsed(String regex, int length) {
     assertThatThrownBy(() -> matches(regex, "a".repeat(length) + "!"))
         .hasMessageContaining("takes too long");
@@ -114,14 +156,20 @@ class BoundedPatternTest {
   }
 
   @Test
-  void bothFormsAgree() {
+  void allFormsAgree() {
     Random random = new Random(1);
     for (int i = 0; i < 500; i++) {
       String regex = "^" + regex(random, 2) + "$";
       Pattern java = Pattern.compile(regex);
       Pattern general = EcmaSyntax.compile(regex, Form.GENERAL);
+      var linear = EcmaSyntax.compileLinear(regex);
       for (int bits = 1; bits < 64; bits++) {
         String text = Integer.toBinaryString(bits).substring(1);
+        if (linear != null) {
+          assertThat(linear.matcher(text).find())
+              .as("%s on %s", regex, text)
+              .isEqualTo(java.matcher(text).find());
+        }
         assertThat(general.matcher(text).find())
             .as("%s on %s", regex, text)
             .isEqualTo(java.matcher(text).find());

@@ -167,6 +167,7 @@ class ParseJsonAvscTest {
           ['int',['long']]             | nested union
           [ENUM,ENUM]                  | defines x.E again
           bytes/decimal                | needs a precision
+          {'type':'bytes','logicalType':'decimal','precision':4,'scale':'2.0'} | needs a precision
           bytes/big-decimal            | is a big-decimal
           'int','default':null         | has a default that
           ENUM,'default':'C'           | has a default that

@@ -204,6 +204,7 @@ class ArrowsTest {
                         "org.slf4j.",
                         "org.jspecify.",
                         "tools.jackson.",
+                        "com.google.re2j.",
                         "com.networknt.schema.")))
         .check(Modules.all().shippedClasses());
   }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** Jar, example and secrets of the RabbitMQ sink. */
 class RabbitMqSinkPluginIT extends SinkPluginContract {
   RabbitMqSinkPluginIT() {
-    super(8, "com/rabbitmq/client/Channel.class");
+    super(9, "com/rabbitmq/client/Channel.class");
   }
 
   @Override

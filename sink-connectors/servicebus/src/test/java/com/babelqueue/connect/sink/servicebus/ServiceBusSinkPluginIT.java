@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class ServiceBusSinkPluginIT extends SinkPluginContract {
   ServiceBusSinkPluginIT() {
     super(
-        16,
+        19,
         "com/azure/identity/DefaultAzureCredentialBuilder.class",
         "com/microsoft/aad/msal4j/ManagedIdentityApplication.class",
         "com/azure/core/http/jdk/httpclient/JdkHttpClientProvider.class",

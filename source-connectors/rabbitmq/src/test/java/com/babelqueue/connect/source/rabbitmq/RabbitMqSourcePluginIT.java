@@ -7,7 +7,7 @@ import com.babelqueue.connect.testbroker.rabbitmq.SharedRabbitMq;
 /** Jar, example and secrets of the RabbitMQ source. */
 class RabbitMqSourcePluginIT extends SourcePluginContract {
   RabbitMqSourcePluginIT() {
-    super(8, "com/rabbitmq/client/Channel.class");
+    super(9, "com/rabbitmq/client/Channel.class");
   }
 
   @Override

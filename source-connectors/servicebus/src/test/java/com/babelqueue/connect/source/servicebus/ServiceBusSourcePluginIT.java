@@ -9,7 +9,7 @@ import com.babelqueue.connect.testbroker.servicebus.ServiceBusTestBroker;
 class ServiceBusSourcePluginIT extends SourcePluginContract {
   ServiceBusSourcePluginIT() {
     super(
-        16,
+        19,
         "com/azure/identity/DefaultAzureCredentialBuilder.class",
         "com/microsoft/aad/msal4j/ManagedIdentityApplication.class",
         "com/azure/core/http/jdk/httpclient/JdkHttpClientProvider.class",
