@@ -7,6 +7,15 @@ import java.util.HexFormat;
  * literals. Not thread-safe.
  */
 class JsonCursor {
+  /** Whether each byte is a hex digit. PHP and Python escape every character beyond ASCII. */
+  private static final boolean[] HEX_DIGITS = new boolean[256];
+
+  static {
+    for (int b = 0; b < HEX_DIGITS.length; b++) {
+      HEX_DIGITS[b] = HexFormat.isHexDigit(b);
+    }
+  }
+
   final byte[] json;
 
   /** Offset of the next byte to read. */
@@ -57,10 +66,8 @@ class JsonCursor {
         if (i + 4 >= json.length) {
           throw malformed();
         }
-        for (int digit = i + 1; digit <= i + 4; digit++) {
-          if (!HexFormat.isHexDigit(json[digit])) {
-            throw malformed();
-          }
+        if (!(isHex(i + 1) && isHex(i + 2) && isHex(i + 3) && isHex(i + 4))) {
+          throw malformed();
         }
         if ((json[i + 1] | ' ') == 'd' && json[i + 2] >= '8') {
           checkSurrogate(i + 5);
@@ -69,6 +76,10 @@ class JsonCursor {
       }
       default -> throw malformed();
     }
+  }
+
+  private boolean isHex(int offset) {
+    return HEX_DIGITS[json[offset] & 0xFF];
   }
 
   /** Checks that the surrogate whose escape ends at this offset is one of a pair. */

@@ -3,6 +3,7 @@ package com.babelqueue.connect.transforms;
 import com.babelqueue.connect.transforms.EcmaSyntax.Form;
 import com.networknt.schema.SchemaException;
 import com.networknt.schema.regex.RegularExpression;
+import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,7 @@ final class BoundedPattern implements RegularExpression {
 
   private final Pattern fast;
   private final Pattern general;
-  private final boolean testsSpaces;
+  private final IntPredicate unlikeEcma;
   private final com.google.re2j.@Nullable Pattern linear;
   private final long readsPerCharacter;
   private final ValidationBudget budget;
@@ -40,7 +41,7 @@ final class BoundedPattern implements RegularExpression {
   BoundedPattern(String regex, ValidationBudget budget) {
     this.fast = EcmaSyntax.compile(regex, Form.FAST);
     this.general = EcmaSyntax.compile(regex, Form.GENERAL);
-    this.testsSpaces = EcmaSyntax.testsSpaces(regex);
+    this.unlikeEcma = EcmaSyntax.unlikeEcma(regex);
     this.linear = EcmaSyntax.compileLinear(regex);
     this.readsPerCharacter = READS_PER_PAIR * (regex.length() + 1);
     this.budget = budget;
@@ -71,7 +72,7 @@ final class BoundedPattern implements RegularExpression {
     if (text.length() < overflowLength) {
       try {
         return find(text, Form.FAST, maxReads);
-      } catch (UnicodeSpace e) {
+      } catch (UnlikeEcma e) {
         // The text is matched again below.
       } catch (StackOverflowError e) {
         overflowLength = Math.max(text.length() / 10 * 9, MIN_OVERFLOW_LENGTH);
@@ -99,10 +100,10 @@ final class BoundedPattern implements RegularExpression {
   }
 
   /** Signals that the fast form has read a character for which it may be wrong. */
-  private static final class UnicodeSpace extends RuntimeException {
+  private static final class UnlikeEcma extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    UnicodeSpace() {
+    UnlikeEcma() {
       super(null, null, false, false);
     }
   }
@@ -126,8 +127,8 @@ final class BoundedPattern implements RegularExpression {
         throw new TooManyReads();
       }
       char c = text.charAt(index);
-      if (EcmaSyntax.isUnicodeSpace(c, testsSpaces) && form == Form.FAST) {
-        throw new UnicodeSpace();
+      if (c >= 0x80 && form == Form.FAST && unlikeEcma.test(c)) {
+        throw new UnlikeEcma();
       }
       return c;
     }

@@ -3,6 +3,7 @@ package com.babelqueue.connect.transforms;
 import com.networknt.schema.regex.RegularExpressions;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -17,8 +18,8 @@ final class EcmaSyntax {
   /** The translations of a pattern. */
   enum Form {
     /**
-     * Keeps Java's fast {@code .} and {@code \s}, so it is wrong for text with a {@link
-     * #isUnicodeSpace Unicode space}. Each repetition of a group takes stack space.
+     * Keeps Java's fast {@code .}, {@code \s} and {@code \b}, so it is wrong for text with some
+     * {@link #unlikeEcma characters}. Each repetition of a group takes stack space.
      */
     FAST,
 
@@ -109,12 +110,6 @@ final class EcmaSyntax {
     }
   }
 
-  /** Whether a pattern may tell spaces from other characters. */
-  static boolean testsSpaces(String regex) {
-    String rest = ANY_CHARACTER.matcher(regex).replaceAll("");
-    return rest.contains("\\s") || rest.contains("\\S");
-  }
-
   /** Compiles a valid pattern for RE2/J. Returns null if that library cannot match it. */
   static com.google.re2j.@Nullable Pattern compileLinear(String regex) {
     EcmaSyntax syntax = new EcmaSyntax(regex, Form.LINEAR);
@@ -141,9 +136,15 @@ final class EcmaSyntax {
     return anchor + (flags.contains("i") ? "(?iu)" : "") + rest;
   }
 
-  /** Whether the fast form of a pattern may be wrong for this character. */
-  static boolean isUnicodeSpace(char c, boolean testsSpaces) {
-    return c >= 0x85 && (c == 0x85 || (testsSpaces && (c == 0xFEFF || Character.isSpaceChar(c))));
+  /** Returns the characters beyond ASCII for which the fast form of a pattern may be wrong. */
+  static IntPredicate unlikeEcma(String regex) {
+    String rest = ANY_CHARACTER.matcher(regex).replaceAll("");
+    if (rest.contains("\\b") || rest.contains("\\B")) {
+      return c -> true;
+    }
+    return rest.contains("\\s") || rest.contains("\\S")
+        ? c -> c == 0x85 || c == 0xFEFF || Character.isSpaceChar(c)
+        : c -> c == 0x85;
   }
 
   private String alternatives(Scope scope, boolean outermost) {
@@ -160,7 +161,7 @@ final class EcmaSyntax {
   /** Translates an assertion, or an atom with its quantifier. */
   private String term(Scope scope, boolean startsMatch) {
     if (take(ASSERTION)) {
-      if (form == Form.LINEAR && token.group().startsWith("\\")) {
+      if (form != Form.GENERAL && token.group().startsWith("\\")) {
         return token.group();
       }
       return switch (token.group()) {

@@ -25,6 +25,7 @@ class BoundedPatternTest {
         arguments("^[\\s\\S]\\S$", "\u00a0a", "a\u00a0"),
         arguments("^\\d\\w$", "1_", "1é"),
         arguments("a\\b", "a\u0301", "a_"),
+        arguments("\\bend\\b", "éend é", "the_end"),
         arguments("\\B", "ab", "a😀b"),
         arguments("^.$", "\u0085", "\u2028"),
         arguments("^..$", "😀😀", "😀"),
