@@ -56,6 +56,7 @@ final class EcmaSyntax {
   private static final Pattern CAPTURE = Pattern.compile("\\((?:\\?<([\\p{L}\\w$]+)>|(?!\\?))");
   private static final Pattern REFERENCE = Pattern.compile("\\\\(?:([1-9]\\d*)|k<([^>]+)>)");
   private static final Pattern QUANTIFIER = Pattern.compile("(?:[*+?]|\\{(\\d+)(,?)(\\d*)})\\??");
+  private static final Pattern LEADING_ZEROS = Pattern.compile("(?<=[{,])0+(?=\\d)");
   private static final Pattern PROPERTY =
       Pattern.compile("(\\\\[pP])\\{(?:(Script=|sc=)|General_Category=|gc=)?(\\w+)}");
   private static final Pattern ESCAPE =
@@ -189,7 +190,8 @@ final class EcmaSyntax {
   }
 
   private String repeated(String atom, Scope scope, boolean startsMatch) {
-    String quantifier = token.group();
+    // RE2/J would take a count with a leading zero for literal text.
+    String quantifier = LEADING_ZEROS.matcher(token.group()).replaceAll("");
     boolean counted = token.group(1) != null;
     String min = counted ? token.group(1) : quantifier.startsWith("+") ? "1" : "0";
     boolean endless =
@@ -204,7 +206,7 @@ final class EcmaSyntax {
     }
     if (startsMatch && endless) {
       // A search finds .*a wherever it finds a, and the shorter one is not quadratic.
-      return atom + "{" + min + "}";
+      return atom + LEADING_ZEROS.matcher("{" + min + "}").replaceAll("");
     }
     if (form != Form.GENERAL || atom.length() > MAX_BATCHED_LENGTH) {
       return atom + quantifier;

@@ -26,6 +26,7 @@ class BoundedPatternTest {
         arguments("^\\d\\w$", "1_", "1é"),
         arguments("a\\b", "a\u0301", "a_"),
         arguments("\\bend\\b", "éend é", "the_end"),
+        arguments("a{02,}b{00,01}$", "aab", "a{02,}b{00,01}"),
         arguments("\\B", "ab", "a😀b"),
         arguments("^.$", "\u0085", "\u2028"),
         arguments("^..$", "😀😀", "😀"),
