@@ -42,7 +42,7 @@ class BackoffConformanceTest {
     List<String> tiers =
         fields.value("retry_tiers_ms").valueStream().map(JsonNode::asString).toList();
     JsonNode expected = fields.value("expect");
-    if (expected.asString().equals("reject")) {
+    if (expected.asString("").equals("reject")) {
       assertThatThrownBy(() -> RetryTiers.parse("tiers", tiers).afterFailure(attempts))
           .isInstanceOf(IllegalStateException.class);
       return;

@@ -41,7 +41,7 @@ class SqsDelayConformanceTest {
     BatchEntry entry = new EntryFactory(config).entry(send, queue);
 
     JsonNode expected = fields.value("expect");
-    if (expected.asString().equals("reject")) {
+    if (expected.asString("").equals("reject")) {
       assertThat(entry).isNull();
       assertThat(send.outcome(Duration.ZERO).reason()).isEqualTo("delay");
     } else {

@@ -13,7 +13,8 @@ public final class CryptoProvider {
   private CryptoProvider() {}
 
   /** Lets the client choose its provider, which it keeps, and takes back the registration. */
-  @SuppressWarnings("ReferenceEquality") // Providers are maps, and equal if their entries are.
+  // Providers are maps, and equal if their entries are.
+  @SuppressWarnings({"ReferenceEquality", "LockOnNonEnclosingClassLiteral"})
   public static void load() {
     // The lock must be an object that all plugins share.
     synchronized (Security.class) {
