@@ -58,7 +58,7 @@ class LaravelConformanceTest {
   /** The script reads the server's clock, so the case's score is moved to that time. */
   private static void score(Case c) throws Exception {
     Fields fields = c.fields();
-    long offset = fields.value("expect_score").longValue() - fields.value("now").longValue();
+    long offset = fields.value("expect_score").longValue() - fields.value("now").asLong();
     long millis = fields.value("delay").decimalValue().movePointRight(3).longValueExact();
 
     long earliest = serverSeconds() + offset;
