@@ -43,6 +43,8 @@ class ArrowsTest {
       AttemptsRule 10
       ReconcileAttempts 6
       SchemaVersionGate 2
+      # A client's logger that would log a secret.
+      ClientLogger 1
       # The Redis store.
       IdempotencySettings 26
       MemoryStore 1
