@@ -17,7 +17,7 @@ final class BoundedPattern implements RegularExpression {
   private static final long MAX_READS = 10_000_000;
 
   /** The same where RE2/J can take over. */
-  private static final long MAX_READS_BEFORE_LINEAR = 20_000;
+  private static final long MAX_READS_BEFORE_LINEAR = 1_000;
 
   /** The further reads allowed for each pair of a character in the text and one in the pattern. */
   private static final long READS_PER_PAIR = 4;

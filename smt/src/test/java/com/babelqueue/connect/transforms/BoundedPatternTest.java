@@ -95,7 +95,7 @@ class BoundedPatternTest {
     String text = unit.repeat(count) + end;
 
     assertThat(matches(regex, text)).isEqualTo(verdict);
-    assertThat(budget.steps()).isLessThan(5_000 + 30L * text.length());
+    assertThat(budget.steps()).isLessThan(500 + 30L * text.length());
   }
 
   @ParameterizedTest
