@@ -208,7 +208,7 @@ class UpgradeIT {
     }
 
     void start(ConnectRest worker) {
-      Map<String, String> settings = Stage.settings(broker.source(name, proxy.address()));
+      Map<String, String> settings = Stage.envelopeSettings(broker.source(name, proxy.address()));
       settings.keySet().removeAll(DEMANDED_IN_VALIDATION);
       settings.putAll(ProducerGate.settings(gate));
       settings.putAll(format);
@@ -310,7 +310,7 @@ class UpgradeIT {
     void start(ConnectRest worker) throws Exception {
       broker.createQueue(name);
       Map<String, String> settings =
-          Stage.sinkSettings(name, 1_000, broker.sink(name, broker.address()));
+          Stage.envelopeSinkSettings(name, 1_000, broker.sink(name, broker.address()));
       settings.keySet().removeAll(DEMANDED_IN_VALIDATION);
       settings.putAll(format);
       settings.put("validate.connection", "false");

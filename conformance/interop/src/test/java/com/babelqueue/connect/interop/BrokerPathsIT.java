@@ -40,7 +40,7 @@ class BrokerPathsIT {
     List<Message> failed = python.consume(broker.address(), queue, 1, "--fail-below", "1");
     assertThat(failed).containsExactly(first.seen(ids.get(0), 1).failedBefore());
 
-    cluster.startSource(queue, broker, queue, queue);
+    cluster.startSource(queue, broker, queue, queue, "message.format", "babelqueue");
 
     assertThat(python.consume(cluster.kafkaAddress(), queue, 3))
         .containsExactlyInAnyOrder(
@@ -60,7 +60,7 @@ class BrokerPathsIT {
     Order counted = Order.plain(TRACE + 5).withAttempts(2);
     List<String> ids = python.produce(cluster.kafkaAddress(), queue, first, counted);
 
-    cluster.startSink(queue, broker, queue, queue);
+    cluster.startSink(queue, broker, queue, queue, "message.format", "babelqueue");
 
     Message again = first.seen(ids.get(0), 1);
     assertThat(python.consume(broker.address(), queue, 3, "--fail-below", "1"))
@@ -83,8 +83,8 @@ class BrokerPathsIT {
             .withTraceParent("00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01");
     List<String> ids = python.produce(broker.address(), from, order);
 
-    cluster.startSource(from, broker, from, from);
-    cluster.startSink(to, broker, from, to);
+    cluster.startSource(from, broker, from, from, "message.format", "babelqueue");
+    cluster.startSink(to, broker, from, to, "message.format", "babelqueue");
 
     assertThat(python.consume(broker.address(), to, 1))
         .containsExactly(order.seen(ids.getFirst(), 0));

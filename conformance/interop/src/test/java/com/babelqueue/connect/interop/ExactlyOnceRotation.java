@@ -38,7 +38,7 @@ record ExactlyOnceRotation(
 
   void ofSource() throws Exception {
     String name = create("source");
-    Map<String, String> settings = Stage.settings(broker.source(name, broker.address()));
+    Map<String, String> settings = Stage.envelopeSettings(broker.source(name, broker.address()));
     settings.put("kafka.topic", name);
     settings.put("exactly.once.support", "required");
     settings.put("transaction.boundary", "connector");
@@ -62,7 +62,7 @@ record ExactlyOnceRotation(
 
   void ofSink() throws Exception {
     String name = create("sink");
-    Map<String, String> settings = Stage.settings(broker.sink(name, broker.address()));
+    Map<String, String> settings = Stage.envelopeSettings(broker.sink(name, broker.address()));
     settings.put("topics", name);
     settings.put("delivery.guarantee", "exactly-once");
     settings.put("consumer.override.isolation.level", "read_committed");

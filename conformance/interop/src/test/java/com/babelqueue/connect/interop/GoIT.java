@@ -29,7 +29,7 @@ class GoIT {
     Order order = Order.plain(TRACE + 1);
     List<String> ids = go.produce(cluster.kafkaAddress(), "go-out", order);
 
-    cluster.startSink("go-out", redis, "go-out", "go-out");
+    cluster.startSink("go-out", redis, "go-out", "go-out", "message.format", "babelqueue");
 
     assertThat(python.consume(redis.address(), "go-out", 1))
         .containsExactly(order.seen(ids.getFirst(), 0));
@@ -43,7 +43,7 @@ class GoIT {
     Order order = Order.plain(TRACE + 2).withAttempts(2);
     List<String> ids = python.produce(redis.address(), "go-in", order);
 
-    cluster.startSource("go-in", redis, "go-in", "go-in");
+    cluster.startSource("go-in", redis, "go-in", "go-in", "message.format", "babelqueue");
 
     assertThat(go.consume(cluster.kafkaAddress(), "go-in", 1))
         .containsExactly(order.seen(ids.getFirst(), 2));

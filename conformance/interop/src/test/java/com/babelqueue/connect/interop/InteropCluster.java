@@ -85,11 +85,11 @@ final class InteropCluster implements AutoCloseable {
     return worker.rest();
   }
 
-  /** Starts a source from a broker's queue to a topic. */
-  void startSource(String name, BrokerAccess broker, String queue, String topic) {
+  /** Starts a source from a broker's queue to a topic, with more pairs of settings. */
+  void startSource(String name, BrokerAccess broker, String queue, String topic, String... pairs) {
     Map<String, String> settings = broker.source(queue);
     settings.put("kafka.topic", topic);
-    start(name, settings);
+    start(name, settings, pairs);
   }
 
   /** Starts a sink from a topic to a broker's queue, with more pairs of settings. */
@@ -115,9 +115,6 @@ final class InteropCluster implements AutoCloseable {
       settings.put(pairs[i], pairs[i + 1]);
     }
     settings.put("tasks.max", "1");
-    if (!"retry".equals(settings.get("mode"))) {
-      settings.putIfAbsent("message.format", "babelqueue");
-    }
     settings.put("key.converter", BYTES);
     settings.put("value.converter", BYTES);
     settings.put("header.converter", BYTES);

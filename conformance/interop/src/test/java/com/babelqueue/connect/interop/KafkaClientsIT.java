@@ -82,14 +82,22 @@ class KafkaClientsIT {
     BrokerAccess rabbit = cluster.broker(BrokerKind.RABBITMQ);
     rabbit.createQueue(WORK);
     rabbit.client().send(WORK, List.of("no envelope", ENVELOPE));
-    cluster.start("clients-in", rabbit.source(WORK), "kafka.topic", WORK, "kafka.key", "queue");
+    cluster.start(
+        "clients-in",
+        rabbit.source(WORK),
+        "kafka.topic",
+        WORK,
+        "kafka.key",
+        "queue",
+        "message.format",
+        "babelqueue");
     assertThat(cluster.records(DEAD_LETTERS, 1)).hasSize(1);
     Map<String, String> sink = rabbit.sink("${meta.queue}");
     sink.put("topics", WORK);
     sink.put("rabbitmq.queue.allowed", "clients-missing");
     sink.put("rabbitmq.queue.declare", "none");
     sink.put("kafka.bootstrap.servers", kafka.bootstrapServers());
-    cluster.start("clients-out", sink, "retry.tiers", "200ms");
+    cluster.start("clients-out", sink, "retry.tiers", "200ms", "message.format", "babelqueue");
     cluster.startReinjector("clients-retry", "retry", RETRIES, "retry.tiers", "200ms");
     assertThat(cluster.records(DEAD_LETTERS, 2))
         .extracting(letter -> RecordText.text(letter.value()).contains("Köln"))
@@ -101,7 +109,9 @@ class KafkaClientsIT {
         "redrive.reasons",
         "failed",
         "redrive.topic",
-        REDRIVEN);
+        REDRIVEN,
+        "message.format",
+        "babelqueue");
     assertThat(cluster.records(REDRIVEN, 1).get(0).value()).hasSizeGreaterThan(TOPIC_BYTES);
     redriveWithLz4(cluster.records(DEAD_LETTERS, 2).get(1));
     writeConnectsDeadLetter(rabbit);
@@ -130,7 +140,9 @@ class KafkaClientsIT {
         "redrive.topic",
         LZ4,
         "kafka.client.compression.type",
-        "lz4");
+        "lz4",
+        "message.format",
+        "babelqueue");
     assertThat(cluster.records(LZ4, 1)).hasSize(1);
   }
 
@@ -148,7 +160,7 @@ class KafkaClientsIT {
     sink.put("errors.tolerance", "all");
     sink.put("errors.deadletterqueue.topic.name", CONNECTS_DEAD_LETTERS);
     sink.put("errors.deadletterqueue.context.headers.enable", "true");
-    cluster.start("clients-errors", sink, "topics", topic);
+    cluster.start("clients-errors", sink, "topics", topic, "message.format", "babelqueue");
     assertThat(cluster.records(CONNECTS_DEAD_LETTERS, 1)).hasSize(1);
   }
 

@@ -113,7 +113,9 @@ class RetryTopicsIT {
         "retry.tiers",
         TIERS,
         "kafka.bootstrap.servers",
-        cluster.kafka().bootstrapServers());
+        cluster.kafka().bootstrapServers(),
+        "message.format",
+        "babelqueue");
     Order parked = Order.rich(TRACE + 4);
     String parkedId = python.produce(kafka, "later", parked).getFirst();
     assertThat(cluster.records("later.retry.1", 1))

@@ -126,14 +126,14 @@ class KafkaRestartIT {
   private void connect() throws Exception {
     rabbit.createQueue(IN);
     rabbit.createQueue(OUT);
-    Map<String, String> source = Stage.settings(rabbit.source(IN, rabbit.address()));
+    Map<String, String> source = Stage.envelopeSettings(rabbit.source(IN, rabbit.address()));
     source.put("kafka.topic", TOPIC);
     source.put("exactly.once.support", "required");
     source.put("transaction.boundary", "connector");
     source.put("max.in.flight.messages", Integer.toString(STEP));
     rest.put(IN, source);
     rest.mayFail(IN);
-    Map<String, String> sink = Stage.settings(rabbit.sink(OUT, rabbit.address()));
+    Map<String, String> sink = Stage.envelopeSettings(rabbit.sink(OUT, rabbit.address()));
     sink.put("topics", TOPIC);
     sink.put("consumer.override.isolation.level", "read_committed");
     rest.put(OUT, sink);

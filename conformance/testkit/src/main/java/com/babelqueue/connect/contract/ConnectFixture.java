@@ -71,7 +71,7 @@ public final class ConnectFixture<B extends TestBroker> implements AutoCloseable
   /** A source's settings: its broker's own, byte-exact converters, and more pairs. */
   public static Map<String, String> sourceSettings(
       TestBroker broker, String queues, String topic, String... pairs) {
-    Map<String, String> settings = Stage.settings(broker.source(queues, broker.address()));
+    Map<String, String> settings = Stage.envelopeSettings(broker.source(queues, broker.address()));
     settings.put("kafka.topic", topic);
     for (int i = 0; i < pairs.length; i += 2) {
       settings.put(pairs[i], pairs[i + 1]);

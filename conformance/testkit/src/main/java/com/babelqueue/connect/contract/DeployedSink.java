@@ -59,7 +59,7 @@ final class DeployedSink extends DeployedConnector {
   Map<String, String> ownSettings() {
     String destination = routed == null ? "${topic}" + kind.suffix : queue.name;
     Map<String, String> own =
-        Stage.sinkSettings(
+        Stage.envelopeSinkSettings(
             topic, IN_FLIGHT, kind.sink.orElseThrow().apply(destination, link.address()));
     // The last release, with which a run may begin, refuses the value "envelopes".
     own.replace("redis.frame.enabled", Boolean.toString(routed == null));

@@ -160,7 +160,7 @@ final class DeployedSource extends DeployedConnector {
 
   @Override
   Map<String, String> ownSettings() {
-    return Stage.settings(
+    return Stage.envelopeSettings(
         kind.source
             .orElseThrow()
             .apply((spare == null ? "" : spare + ",") + String.join(",", queues), link.address()));

@@ -109,7 +109,7 @@ final class LeastRightsRun {
   }
 
   private Map<String, String> source(List<String> rights) throws Exception {
-    Map<String, String> settings = Stage.settings(broker.source(ORDERS, broker.address()));
+    Map<String, String> settings = Stage.envelopeSettings(broker.source(ORDERS, broker.address()));
     settings.putAll(broker.administrator().login(rights));
     settings.put("kafka.topic", BACK);
     settings.put("poison.policy", "reject");
@@ -119,7 +119,7 @@ final class LeastRightsRun {
 
   private Map<String, String> sink(String topic, List<String> rights) throws Exception {
     Map<String, String> settings =
-        Stage.sinkSettings(topic, IN_FLIGHT, contract.sink(ORDERS, broker.address()));
+        Stage.envelopeSinkSettings(topic, IN_FLIGHT, contract.sink(ORDERS, broker.address()));
     settings.putAll(broker.administrator().login(rights));
     settings.put("poison.policy", "forward");
     return settings;

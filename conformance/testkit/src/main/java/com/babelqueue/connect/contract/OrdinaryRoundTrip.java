@@ -195,7 +195,7 @@ final class OrdinaryRoundTrip {
   private List<ConsumerRecord<byte[], byte[]>> read(
       String queue, String topic, Map<String, String> settings, int count) {
     stage.createTopic(topic);
-    Map<String, String> source = Stage.settings(broker.source(queue, broker.address()));
+    Map<String, String> source = Stage.envelopeSettings(broker.source(queue, broker.address()));
     source.put("kafka.topic", queue);
     source.putAll(broker.lookups());
     source.putAll(settings);

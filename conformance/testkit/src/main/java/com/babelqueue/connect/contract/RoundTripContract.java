@@ -111,7 +111,8 @@ public abstract class RoundTripContract extends SinkTest {
     stage().createTopic(OUT);
     stage().createTopic(BACK);
     Map<String, String> source = sourceSettings();
-    Map<String, String> sink = Stage.sinkSettings(OUT, IN_FLIGHT, sink(QUEUE, broker().address()));
+    Map<String, String> sink =
+        Stage.envelopeSinkSettings(OUT, IN_FLIGHT, sink(QUEUE, broker().address()));
     prepare(sink, source);
     stage().rest().put(BACK, source);
     stage().rest().put(OUT, sink);
@@ -131,7 +132,8 @@ public abstract class RoundTripContract extends SinkTest {
   }
 
   private Map<String, String> sourceSettings() {
-    Map<String, String> settings = Stage.settings(broker().source(QUEUE, broker().address()));
+    Map<String, String> settings =
+        Stage.envelopeSettings(broker().source(QUEUE, broker().address()));
     settings.put("kafka.topic", BACK);
     settings.put("kafka.key", keyPolicy());
     return settings;

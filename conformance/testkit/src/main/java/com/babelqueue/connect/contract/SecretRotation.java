@@ -54,7 +54,7 @@ final class SecretRotation {
     broker.createQueue(QUEUE);
     stage.createTopic(OUT);
     stage.createTopic(BACK);
-    Map<String, String> reading = Stage.settings(broker.source(QUEUE, broker.address()));
+    Map<String, String> reading = Stage.envelopeSettings(broker.source(QUEUE, broker.address()));
     reading.putAll(shortLocks);
     reading.put("kafka.topic", BACK);
     try (TempDirectory secrets = TempDirectory.create("secrets");
@@ -65,7 +65,8 @@ final class SecretRotation {
       ends.get(0).startRefused(reading);
       ends.get(1)
           .startRefused(
-              Stage.sinkSettings(OUT, SinkTest.IN_FLIGHT, contract.sink(QUEUE, broker.address())));
+              Stage.envelopeSinkSettings(
+                  OUT, SinkTest.IN_FLIGHT, contract.sink(QUEUE, broker.address())));
       for (End end : ends) {
         Await.until(end.name + " is refused", LIMIT, end::blamesCredentials);
         end.store(administrator.login(end.rights));

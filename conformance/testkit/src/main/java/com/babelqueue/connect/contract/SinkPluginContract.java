@@ -91,7 +91,7 @@ public abstract class SinkPluginContract extends PluginContract {
   @Override
   final Map<String, String> settings(String name, InetSocketAddress at) {
     Map<String, String> settings =
-        Stage.sinkSettings(name, SinkTest.IN_FLIGHT, broker().sink(name, at));
+        Stage.envelopeSinkSettings(name, SinkTest.IN_FLIGHT, broker().sink(name, at));
     settings.put("errors.tolerance", "all");
     settings.put("errors.log.enable", "true");
     return settings;

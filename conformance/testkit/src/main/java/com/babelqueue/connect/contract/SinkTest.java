@@ -90,7 +90,7 @@ abstract class SinkTest {
 
   /** A sink's settings, with a dead-letter topic that tells reasons. */
   final Map<String, String> settings(String name, InetSocketAddress at) {
-    Map<String, String> settings = Stage.sinkSettings(name, IN_FLIGHT, sink(name, at));
+    Map<String, String> settings = Stage.envelopeSinkSettings(name, IN_FLIGHT, sink(name, at));
     settings.putAll(deadLetterSettings(name));
     return settings;
   }

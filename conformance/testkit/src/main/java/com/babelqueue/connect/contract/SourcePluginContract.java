@@ -51,7 +51,7 @@ public abstract class SourcePluginContract extends PluginContract {
 
   @Override
   final Map<String, String> settings(String name, InetSocketAddress at) {
-    Map<String, String> settings = Stage.settings(broker().source(name, at));
+    Map<String, String> settings = Stage.envelopeSettings(broker().source(name, at));
     settings.put("kafka.topic", name);
     settings.putAll(shortLocks());
     return settings;

@@ -113,7 +113,7 @@ abstract class SourceTest {
   }
 
   final Map<String, String> settings(String queue, InetSocketAddress at) {
-    Map<String, String> settings = Stage.settings(source(queue, at));
+    Map<String, String> settings = Stage.envelopeSettings(source(queue, at));
     settings.put("kafka.topic", queue);
     settings.put("max.in.flight.messages", Integer.toString(IN_FLIGHT));
     return settings;

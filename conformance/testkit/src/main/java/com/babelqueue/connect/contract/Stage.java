@@ -191,31 +191,14 @@ public final class Stage implements AutoCloseable {
         .toList();
   }
 
-  /** Adds byte-exact converters and one task to the settings of a connector without its class. */
-  public static Map<String, String> settings(String connectorClass, Map<String, String> own) {
-    Map<String, String> settings = settings(own);
-    settings.put("connector.class", connectorClass);
-    return settings;
-  }
-
-  /**
-   * Adds byte-exact converters and one task to a connector's own settings. Unless those name a
-   * format, it takes only envelopes.
-   */
+  /** Adds byte-exact converters and one task to a connector's own settings. */
   public static Map<String, String> settings(Map<String, String> own) {
     Map<String, String> settings = new HashMap<>(own);
     settings.put("tasks.max", "1");
-    settings.putIfAbsent("message.format", "babelqueue");
     for (String converter : List.of("key", "value", "header")) {
       settings.put(converter + ".converter", BYTES);
     }
     return settings;
-  }
-
-  /** The same as below for settings without the connector's class. */
-  public static Map<String, String> sinkSettings(
-      String connectorClass, String topic, int maxInFlight, Map<String, String> own) {
-    return sinkSettings(topic, maxInFlight, settings(connectorClass, own));
   }
 
   /**
@@ -232,6 +215,19 @@ public final class Stage implements AutoCloseable {
     settings.put("consumer.override.session.timeout.ms", "6000");
     settings.put("consumer.override.heartbeat.interval.ms", "1000");
     return settings;
+  }
+
+  /** Returns {@link #settings} that take only envelopes, unless they name a format. */
+  public static Map<String, String> envelopeSettings(Map<String, String> own) {
+    Map<String, String> settings = settings(own);
+    settings.putIfAbsent("message.format", "babelqueue");
+    return settings;
+  }
+
+  /** Returns {@link #sinkSettings} that take only envelopes, unless they name a format. */
+  public static Map<String, String> envelopeSinkSettings(
+      String topic, int maxInFlight, Map<String, String> own) {
+    return envelopeSettings(sinkSettings(topic, maxInFlight, own));
   }
 
   /** The offset that a sink has committed for the one partition of a topic; 0 for none. */

@@ -42,7 +42,9 @@ class RabbitMq3IT {
 
       fixture
           .rest()
-          .put("out", Stage.sinkSettings("out", COUNT, broker.sink("orders", broker.address())));
+          .put(
+              "out",
+              Stage.envelopeSinkSettings("out", COUNT, broker.sink("orders", broker.address())));
       // Only with this policy does a source warn of delivery limits.
       fixture.connectSource(
           "orders", "rabbitmq.queues", "orders,limited,classic", "poison.policy", "fail");

@@ -208,7 +208,8 @@ class RabbitMqClusterIT {
     String name = queue + "-out";
     RabbitMqTestBroker broker = fixture.broker();
     fixture.kafka().createTopic(name, 1, Map.of());
-    connect(name, Stage.sinkSettings(name, FLOW, broker.sink(queue, broker.address())), pairs);
+    connect(
+        name, Stage.envelopeSinkSettings(name, FLOW, broker.sink(queue, broker.address())), pairs);
   }
 
   private static void connect(String name, Map<String, String> settings, String... pairs) {

@@ -47,7 +47,8 @@ class RabbitMqOAuth2IT {
       broker.createQueue(OUT);
       Map<String, String> source = ConnectFixture.sourceSettings(broker, OUT, BACK);
       source.putAll(tokens.settings(broker));
-      Map<String, String> sink = Stage.sinkSettings(OUT, 100, broker.sink(OUT, broker.address()));
+      Map<String, String> sink =
+          Stage.envelopeSinkSettings(OUT, 100, broker.sink(OUT, broker.address()));
       sink.putAll(tokens.settings(broker));
       fixture.rest().put(BACK, source);
       fixture.rest().put(OUT, sink);

@@ -216,7 +216,7 @@ class RabbitMqRetryIT {
   }
 
   private static Map<String, String> sink(String name) {
-    return Stage.sinkSettings(name, 100, broker.sink(name, broker.address()));
+    return Stage.envelopeSinkSettings(name, 100, broker.sink(name, broker.address()));
   }
 
   private static Map<String, String> atKafka(String... rows) throws Exception {
@@ -230,7 +230,7 @@ class RabbitMqRetryIT {
 
   private static Map<String, String> reinjector(String mode, String topics) throws Exception {
     Map<String, String> settings =
-        Stage.settings(
+        Stage.envelopeSettings(
             Map.of(
                 "connector.class", "com.babelqueue.connect.sink.reinject.ReinjectSinkConnector"));
     settings.put("topics", topics);
@@ -257,13 +257,14 @@ class RabbitMqRetryIT {
         .rest()
         .put(
             name + "-healthy",
-            Stage.sinkSettings(name, 100, broker.sink(name + "-healthy", broker.address())));
+            Stage.envelopeSinkSettings(
+                name, 100, broker.sink(name + "-healthy", broker.address())));
     String topics = returnTopic ? name + "," + name + ".return-to.full" : name;
     Map<String, String> failing =
         with(sink(name), "topics", topics, "rabbitmq.queue", "${topic}", "retry.tiers", "200ms");
     stage.rest().put(name, failing);
     Map<String, String> reinjector =
-        Stage.settings(Map.of("connector.class", "ReinjectSinkConnector"));
+        Stage.envelopeSettings(Map.of("connector.class", "ReinjectSinkConnector"));
     stage
         .rest()
         .put(name + "-back", with(reinjector, "topics", name + ".retry.1", "retry.tiers", "200ms"));
@@ -305,7 +306,8 @@ class RabbitMqRetryIT {
     stage.createTopic(name);
     stage.createTopic(name + ".dlq");
     broker.createQueue(name);
-    Map<String, String> sink = Stage.sinkSettings(name, 100, broker.sink(name, broker.address()));
+    Map<String, String> sink =
+        Stage.envelopeSinkSettings(name, 100, broker.sink(name, broker.address()));
     sink.put("consumer.override.group.id", "billing");
     sink.put("errors.tolerance", "all");
     sink.put("errors.deadletterqueue.topic.name", name + ".dlq");
@@ -317,7 +319,7 @@ class RabbitMqRetryIT {
     read(name + ".dlq", 3);
 
     Map<String, String> reinjector =
-        Stage.settings(Map.of("connector.class", "ReinjectSinkConnector"));
+        Stage.envelopeSettings(Map.of("connector.class", "ReinjectSinkConnector"));
     stage
         .rest()
         .put(

@@ -67,7 +67,7 @@ final class IdempotentSink implements AutoCloseable {
     own.put("idempotency.redis.host.and.ports", at(storePort));
     kafka.createTopic(name, 1, Map.of("retention.ms", "-1"));
     kafka.createTopic(name + ".dlq", 1, Map.of("retention.ms", "-1"));
-    rest().put(name, Stage.sinkSettings(name, 100, own));
+    rest().put(name, Stage.envelopeSinkSettings(name, 100, own));
     rest().awaitRunning(name, 1, Stage.LIMIT);
   }
 

@@ -67,7 +67,7 @@ class ManagedRedisSinkIT {
     queues.createQueue(queue);
     try (RedisServiceProfile profile = new RedisServiceProfile(service, server, tls)) {
       Map<String, String> settings =
-          Stage.sinkSettings("orders", 10_000, queues.sink(queue, profile.address()));
+          Stage.envelopeSinkSettings("orders", 10_000, queues.sink(queue, profile.address()));
       settings.putAll(profile.connection());
       settings.put("delivery.guarantee", guarantee);
       settings.put("kafka.bootstrap.servers", stage.kafka().bootstrapServers());

@@ -149,7 +149,7 @@ class RedisSinkFailoverIT {
       own.put("consumer.override.isolation.level", "read_committed");
     }
     own.putAll(more);
-    stage.rest().put(sink + "-" + topic, Stage.sinkSettings(topic, 200, own));
+    stage.rest().put(sink + "-" + topic, Stage.envelopeSinkSettings(topic, 200, own));
   }
 
   private static void feed(String topic, int from, int to) throws Exception {

@@ -31,7 +31,7 @@ class ValkeySinkIT {
           String queue = broker.getClass().getSimpleName() + "-" + guarantee;
           broker.createQueue(queue);
           Map<String, String> settings =
-              Stage.sinkSettings("orders", 200, broker.sink(queue, broker.address()));
+              Stage.envelopeSinkSettings("orders", 200, broker.sink(queue, broker.address()));
           settings.put("delivery.guarantee", guarantee);
           settings.put("kafka.bootstrap.servers", stage.kafka().bootstrapServers());
           settings.put("consumer.override.isolation.level", "read_committed");

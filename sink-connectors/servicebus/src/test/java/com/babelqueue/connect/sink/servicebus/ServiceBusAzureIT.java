@@ -285,9 +285,9 @@ class ServiceBusAzureIT {
   /** A sink into the queue, and a source that reads it. */
   private List<Map<String, String>> connectors(
       String queue, String read, Map<String, String> login) {
-    Map<String, String> sink = Stage.settings(broker.sink(queue, broker.address()));
+    Map<String, String> sink = Stage.envelopeSettings(broker.sink(queue, broker.address()));
     sink.putAll(Map.of("name", queue, "topics", queue));
-    Map<String, String> source = Stage.settings(broker.source(read, broker.address()));
+    Map<String, String> source = Stage.envelopeSettings(broker.source(read, broker.address()));
     source.putAll(
         Map.of(
             "name", queue + "-back", "kafka.topic", queue + "-back", "queues.refresh.ms", "1000"));

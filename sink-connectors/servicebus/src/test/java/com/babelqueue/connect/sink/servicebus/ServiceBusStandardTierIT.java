@@ -67,8 +67,8 @@ class ServiceBusStandardTierIT {
 
     Map<String, String> sink = broker.sink(QUEUE, broker.address());
     sink.put("servicebus.session.id", "${key}");
-    stage.rest().put(OUT, Stage.sinkSettings(OUT, RECORDS, sink));
-    Map<String, String> source = Stage.settings(broker.source(QUEUE, broker.address()));
+    stage.rest().put(OUT, Stage.envelopeSinkSettings(OUT, RECORDS, sink));
+    Map<String, String> source = Stage.envelopeSettings(broker.source(QUEUE, broker.address()));
     source.put("kafka.topic", BACK);
     source.put("kafka.key", "group");
     stage.rest().put(BACK, source);
@@ -115,7 +115,7 @@ class ServiceBusStandardTierIT {
     stage.createTopic("quota-back");
     feed("quota", count);
     int before = emulator.connectionsOpened();
-    Map<String, String> source = Stage.settings(broker.source("quota", broker.address()));
+    Map<String, String> source = Stage.envelopeSettings(broker.source("quota", broker.address()));
     source.put("kafka.topic", "quota-back");
     source.put("validate.connection", "false");
     source.put("servicebus.operation.timeout.ms", "30000");
@@ -151,7 +151,7 @@ class ServiceBusStandardTierIT {
                 Stage.record(
                     name, ("customer-" + i % 50).getBytes(UTF_8), Envelopes.of(i), Map.of()))
             .toList());
-    Map<String, String> sink = Stage.settings(broker.sink(name, broker.address()));
+    Map<String, String> sink = Stage.envelopeSettings(broker.sink(name, broker.address()));
     sink.put("topics", name);
     sink.put("servicebus.entity", entity);
     sink.put("servicebus.session.id", "${key}");
@@ -181,7 +181,7 @@ class ServiceBusStandardTierIT {
   /** Validation would open connections of its own. */
   private void startSink(String name) {
     Map<String, String> sink =
-        Stage.sinkSettings(name, 10_000, broker.sink(name, broker.address()));
+        Stage.envelopeSinkSettings(name, 10_000, broker.sink(name, broker.address()));
     sink.put("validate.connection", "false");
     sink.put("servicebus.operation.timeout.ms", "9000");
     stage.rest().put(name, sink);

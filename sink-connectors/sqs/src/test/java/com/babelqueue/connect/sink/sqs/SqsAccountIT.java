@@ -78,7 +78,8 @@ class SqsAccountIT {
     source.put("max.record.bytes", RAISED);
     source.put("producer.override.max.request.size", RAISED);
     Map<String, String> sink =
-        Stage.sinkSettings("large", 200, broker.sink(account.realName("out"), broker.address()));
+        Stage.envelopeSinkSettings(
+            "large", 200, broker.sink(account.realName("out"), broker.address()));
     sink.putAll(account.directConnection());
     sink.put("errors.tolerance", "all");
     sink.put("errors.deadletterqueue.topic.name", "large.dlq");

@@ -242,7 +242,8 @@ class ManagedRedisSourceTest {
 
   /** Those of the broker's page. */
   private static Map<String, String> settings(RedisServiceProfile profile, String... pairs) {
-    Map<String, String> settings = Stage.settings(server.source("orders", profile.address()));
+    Map<String, String> settings =
+        Stage.envelopeSettings(server.source("orders", profile.address()));
     settings.putAll(ClientTimeouts.generous(profile.connection()));
     settings.putAll(Map.of("name", "orders", "kafka.topic", "orders"));
     settings.put(PROCESSING, "{${queue}}:processing:${connector}-${reader}");

@@ -223,7 +223,7 @@ class RedisSourceConnectorTest {
     Map<String, String> props = broker.source("orders", broker.address());
     props.put("name", "bridge");
     props.put("kafka.topic", "orders");
-    props.putAll(Stage.settings(Map.of()));
+    props.putAll(Stage.envelopeSettings(Map.of()));
     for (int i = 0; i < pairs.length; i += 2) {
       props.put(pairs[i], pairs[i + 1]);
     }
