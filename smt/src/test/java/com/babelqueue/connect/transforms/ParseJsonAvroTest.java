@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.envelope.PayloadText;
+import com.babelqueue.connect.logging.LoggedText;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;

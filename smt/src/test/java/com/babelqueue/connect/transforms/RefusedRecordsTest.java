@@ -5,6 +5,7 @@ import static com.babelqueue.connect.transforms.TransformContract.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.babelqueue.connect.logging.LoggedText;
 import com.babelqueue.connect.transforms.TransformTable.Row;
 import java.util.HashMap;
 import java.util.Map;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.babelqueue.connect.logging.LoggedText;
 import com.babelqueue.connect.transforms.TransformTable.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

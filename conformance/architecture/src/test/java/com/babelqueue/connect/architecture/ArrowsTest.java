@@ -191,9 +191,9 @@ class ArrowsTest {
   }
 
   @Test
-  void transformsKnowNothingBesideConnectAndJson() {
+  void coreAndTransformsKnowNothingBesideConnectAndJson() {
     classes()
-        .that(areIn("smt"))
+        .that(areIn("core").or(areIn("smt")))
         .should(
             condition(
                 "use only Java, Connect, slf4j and JSON libraries",
@@ -229,9 +229,9 @@ class ArrowsTest {
   }
 
   @Test
-  void transformsStartNoThreads() {
+  void coreAndTransformsStartNoThreads() {
     noClasses()
-        .that(areIn("smt"))
+        .that(areIn("core").or(areIn("smt")))
         .should()
         .dependOnClassesThat()
         .haveNameMatching(

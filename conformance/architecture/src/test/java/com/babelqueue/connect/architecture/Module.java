@@ -68,16 +68,17 @@ record Module(String path, Path directory) {
   Set<String> mayUse() {
     String broker = "brokers/" + leaf();
     return switch (room()) {
-      case "smt" -> Set.of("smt");
-      case "cli" -> Set.of("smt", "brokers/common", "sink-connectors/reinject", "cli");
+      case "core" -> Set.of("core");
+      case "smt" -> Set.of("core", "smt");
+      case "cli" -> Set.of("core", "smt", "brokers/common", "sink-connectors/reinject", "cli");
       case "brokers" ->
           broker().isEmpty()
-              ? Set.of("smt", "brokers/common")
-              : Set.of("smt", "brokers/common", broker);
+              ? Set.of("core", "smt", "brokers/common")
+              : Set.of("core", "smt", "brokers/common", broker);
       case "source-connectors", "sink-connectors" ->
           broker().isEmpty()
-              ? Set.of("smt", "brokers/common", path)
-              : Set.of("smt", "brokers/common", broker, room() + "/runtime", path);
+              ? Set.of("core", "smt", "brokers/common", path)
+              : Set.of("core", "smt", "brokers/common", broker, room() + "/runtime", path);
       default -> throw new IllegalStateException("module " + path + " is in no known room");
     };
   }
@@ -86,9 +87,9 @@ record Module(String path, Path directory) {
   boolean owns(String packageName) {
     String root = "com.babelqueue.connect.";
     return switch (room()) {
-      case "smt" ->
-          Set.of(root + "config", root + "envelope", root + "logging", root + "transforms")
-              .contains(packageName);
+      case "core" ->
+          Set.of(root + "config", root + "envelope", root + "logging").contains(packageName);
+      case "smt" -> packageName.equals(root + "transforms");
       case "cli" -> (packageName + ".").startsWith(root + "cli.");
       case "brokers" ->
           isIn(packageName, root + "broker")

@@ -15,7 +15,7 @@ class ModulesTest {
   void theRoomsOfTheDesignAreSeen() {
     assertThat(Modules.all().shipped())
         .extracting(Module::path)
-        .contains("smt", "brokers/common", "source-connectors/runtime");
+        .contains("core", "smt", "brokers/common", "source-connectors/runtime");
     for (Module module : Modules.all().shipped()) {
       assertThat(Modules.all().shippedClasses())
           .as("classes of %s", module.path())

@@ -165,7 +165,7 @@ public final class Benchmarks {
         File.pathSeparator,
         root.resolve("conformance/benchmarks/target/classes").toString(),
         // PluginVersion names the release of a result.
-        root.resolve("smt/target/classes").toString(),
+        root.resolve("core/target/classes").toString(),
         built.resolve("classes").toString(),
         Files.readString(built.resolve("runtime.classpath")).strip());
   }

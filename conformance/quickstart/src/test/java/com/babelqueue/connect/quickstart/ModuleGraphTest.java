@@ -23,7 +23,7 @@ class ModuleGraphTest {
 
     assertThat(modules)
         .containsAll(wanted)
-        .contains("smt", "brokers/common", "brokers/rabbitmq", "conformance/testkit")
+        .contains("core", "smt", "brokers/common", "brokers/rabbitmq", "conformance/testkit")
         .noneMatch(module -> module.matches(".*(sqs|pulsar|artemis|servicebus).*"))
         .noneMatch(module -> module.matches(".*(benchmarks|interop|report|architecture|suite).*"));
   }

@@ -2,7 +2,6 @@ package com.babelqueue.connect.logging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.transforms.LoggedText;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

@@ -1,4 +1,4 @@
-package com.babelqueue.connect.transforms;
+package com.babelqueue.connect.logging;
 
 import java.io.StringWriter;
 import org.apache.log4j.Level;
@@ -6,7 +6,7 @@ import org.apache.log4j.Logger;
 import org.apache.log4j.PatternLayout;
 import org.apache.log4j.WriterAppender;
 
-/** What this module writes to the log at any level, while something runs. */
+/** What our classes write to the log at any level, while something runs. */
 public final class LoggedText {
   private LoggedText() {}
 
