@@ -11,6 +11,8 @@ import com.babelqueue.connect.envelope.PayloadReader.InexactNumbers;
 import com.babelqueue.connect.envelope.RecordBody;
 import com.babelqueue.connect.envelope.RecordLocation;
 import com.babelqueue.connect.logging.ConnectErrors;
+import com.babelqueue.connect.schema.PayloadSchemas;
+import com.babelqueue.connect.schema.StructSchemas;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;

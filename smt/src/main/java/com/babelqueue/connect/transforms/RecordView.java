@@ -7,6 +7,7 @@ import com.babelqueue.connect.envelope.MemberPath;
 import com.babelqueue.connect.envelope.PayloadText.Fragment;
 import com.babelqueue.connect.envelope.PlainData;
 import com.babelqueue.connect.envelope.StructuredEnvelope;
+import com.babelqueue.connect.schema.AvroNames;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

@@ -89,7 +89,9 @@ record Module(String path, Path directory) {
     return switch (room()) {
       case "core" ->
           Set.of(root + "config", root + "envelope", root + "logging").contains(packageName);
-      case "smt" -> packageName.equals(root + "transforms");
+      case "smt" ->
+          Set.of(root + "transforms", root + "schema", root + "schema.internal")
+              .contains(packageName);
       case "cli" -> (packageName + ".").startsWith(root + "cli.");
       case "brokers" ->
           isIn(packageName, root + "broker")

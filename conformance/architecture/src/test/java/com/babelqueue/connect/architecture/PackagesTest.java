@@ -158,6 +158,17 @@ class PackagesTest {
   }
 
   @Test
+  void schemasKnowNoTransform() {
+    noClasses()
+        .that()
+        .resideInAPackage(ROOT + "schema..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(ROOT + "transforms")
+        .check(Modules.all().shippedClasses());
+  }
+
+  @Test
   void aBrokersSourceKnowsOnlyTheApiAndFlowControl() {
     noClasses()
         .that(
