@@ -3,9 +3,9 @@ package com.babelqueue.connect.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.ConfigSection;
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.definition.ConfigSection;
 import com.babelqueue.connect.broker.message.HeaderRenames;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.cli.console.Secrets;
 import com.babelqueue.connect.config.TopicTemplate;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package com.babelqueue.connect.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.message.DeadLetterReason;
 import com.babelqueue.connect.broker.metrics.Intake;
 import com.babelqueue.connect.contract.SettingsReference;
 import com.babelqueue.connect.envelope.Refusal;

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.cli.connector;
 
-import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
+import com.babelqueue.connect.broker.questions.CheckKey;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.TopicRules;
 import com.babelqueue.connect.broker.settings.PluginFindings;

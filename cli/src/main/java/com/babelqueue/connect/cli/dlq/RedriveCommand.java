@@ -1,7 +1,7 @@
 package com.babelqueue.connect.cli.dlq;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.LogContext;
+import com.babelqueue.connect.broker.client.LogContext;
 import com.babelqueue.connect.broker.kafka.GroupMembers;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.message.MessageFormat;

@@ -1,10 +1,10 @@
 package com.babelqueue.connect.cli.offline;
 
-import com.babelqueue.connect.broker.CheckKey;
-import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.definition.ConnectionKeys;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.model.dialect.Dialects;
+import com.babelqueue.connect.broker.questions.CheckKey;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.connector.ValidationFindings;

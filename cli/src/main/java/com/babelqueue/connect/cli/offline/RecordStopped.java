@@ -1,6 +1,6 @@
 package com.babelqueue.connect.cli.offline;
 
-import com.babelqueue.connect.broker.Preview;
+import com.babelqueue.connect.broker.questions.Preview;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -3,11 +3,11 @@ package com.babelqueue.connect.cli.preview;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.babelqueue.connect.broker.Preview;
 import com.babelqueue.connect.broker.kafka.WorkerVersion;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.questions.Preview;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.offline.OfflineConnector;

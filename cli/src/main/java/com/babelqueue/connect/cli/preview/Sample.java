@@ -1,8 +1,8 @@
 package com.babelqueue.connect.cli.preview;
 
-import com.babelqueue.connect.broker.NativeText;
-import com.babelqueue.connect.broker.Preview;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeText;
+import com.babelqueue.connect.broker.questions.Preview;
 import com.babelqueue.connect.envelope.HeaderText;
 import java.util.HashMap;
 import java.util.Map;

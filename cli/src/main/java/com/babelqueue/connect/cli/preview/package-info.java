@@ -1,7 +1,7 @@
 /**
  * The command {@code preview}. Start with {@link
- * com.babelqueue.connect.cli.preview.PreviewCommand}; {@link com.babelqueue.connect.broker.Preview}
- * describes the interface to the plugins.
+ * com.babelqueue.connect.cli.preview.PreviewCommand}; {@link
+ * com.babelqueue.connect.broker.questions.Preview} describes the interface to the plugins.
  */
 @NullMarked
 package com.babelqueue.connect.cli.preview;

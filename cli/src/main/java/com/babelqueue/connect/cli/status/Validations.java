@@ -1,9 +1,9 @@
 package com.babelqueue.connect.cli.status;
 
-import com.babelqueue.connect.broker.CheckKey;
-import com.babelqueue.connect.broker.ConnectionKeys;
-import com.babelqueue.connect.broker.LogContext;
+import com.babelqueue.connect.broker.client.LogContext;
+import com.babelqueue.connect.broker.definition.ConnectionKeys;
 import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.questions.CheckKey;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.validation.ConnectionCheck;
 import com.babelqueue.connect.cli.connector.ConnectorState;

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.cli.worker;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.BrokerUri;
+import com.babelqueue.connect.broker.address.BrokerUri;
 import com.babelqueue.connect.broker.tls.TlsClient;
 import com.babelqueue.connect.broker.tls.TlsSettings;
 import com.babelqueue.connect.cli.console.CommandFailure;

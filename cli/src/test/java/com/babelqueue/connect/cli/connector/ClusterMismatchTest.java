@@ -2,7 +2,7 @@ package com.babelqueue.connect.cli.connector;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.questions.CheckKey;
 import com.babelqueue.connect.broker.rules.Finding;
 import java.util.List;
 import java.util.Map;

@@ -21,6 +21,12 @@ record Module(String path, Path directory) {
    */
   private static final Set<String> SHARED =
       Set.of(
+          "address",
+          "client",
+          "definition",
+          "credentials",
+          "oauth",
+          "questions",
           "kafka",
           "idempotency",
           "survey",

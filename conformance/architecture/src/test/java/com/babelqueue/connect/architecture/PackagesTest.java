@@ -237,7 +237,7 @@ class PackagesTest {
   void aProxyFailsWhenAMethodThatItInterceptsIsRenamed() {
     noClasses()
         .that()
-        .haveNameNotMatching(ROOT + "(broker.Interception|logging.ClientLogger)")
+        .haveNameNotMatching(ROOT + "(broker.client.Interception|logging.ClientLogger)")
         .should()
         .accessTargetWhere(
             DescribedPredicate.describe(

@@ -2,7 +2,7 @@ package com.babelqueue.connect.receivers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.model.dialect.BrokerDialect;
 import com.babelqueue.connect.broker.model.dialect.Dialects;
 import java.util.List;

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.sink;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.LogContext;
+import com.babelqueue.connect.broker.client.LogContext;
 import java.util.concurrent.CompletableFuture;
 
 /** A blocking request that shows whether a broker responds, for {@link Sender#probe}. */

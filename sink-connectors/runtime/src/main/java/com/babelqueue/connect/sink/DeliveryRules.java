@@ -1,7 +1,7 @@
 package com.babelqueue.connect.sink;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ConfigErrors;
+import com.babelqueue.connect.broker.definition.ConfigErrors;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;

@@ -2,10 +2,10 @@ package com.babelqueue.connect.sink;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import com.babelqueue.connect.broker.DigestedId;
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.idempotency.IdempotencyKeys;
+import com.babelqueue.connect.broker.message.DigestedId;
 import com.babelqueue.connect.broker.message.MessageProperties;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.envelope.ContractHeaders;
 import com.babelqueue.connect.envelope.Envelope;

@@ -1,11 +1,11 @@
 package com.babelqueue.connect.sink;
 
-import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.NativeText;
-import com.babelqueue.connect.broker.Preview;
 import com.babelqueue.connect.broker.message.LabeledValue;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeText;
+import com.babelqueue.connect.broker.questions.Preview;
 import com.babelqueue.connect.sink.mapping.RecordError;
 import java.time.Duration;
 import java.util.AbstractMap;

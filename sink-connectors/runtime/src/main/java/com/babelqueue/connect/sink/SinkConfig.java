@@ -1,7 +1,7 @@
 package com.babelqueue.connect.sink;
 
-import com.babelqueue.connect.broker.ConfigSection;
-import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.definition.ConfigSection;
+import com.babelqueue.connect.broker.definition.ConnectionKeys;
 import com.babelqueue.connect.broker.idempotency.IdempotencySettings;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RetryTiers;

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.sink;
 
-import com.babelqueue.connect.broker.Preview;
+import com.babelqueue.connect.broker.questions.Preview;
 import com.babelqueue.connect.sink.errors.ErrantRecords;
 import com.babelqueue.connect.sink.mapping.MessageMapper;
 import com.babelqueue.connect.sink.mapping.MessageMappingResult;

@@ -3,7 +3,7 @@ package com.babelqueue.connect.sink;
 import static com.babelqueue.connect.contract.PreviewProbe.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.sink.mapping.MessageMapper;

@@ -4,11 +4,11 @@ import static com.babelqueue.connect.sink.Records.ORDERS_0;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.kafka.CommittedReads;
 import com.babelqueue.connect.broker.metrics.Loss;
 import com.babelqueue.connect.broker.metrics.TaskProgress.Stage;
 import com.babelqueue.connect.broker.metrics.TaskReport;
+import com.babelqueue.connect.broker.questions.CheckKey;
 import com.babelqueue.connect.harness.ConnectErrorMetrics;
 import com.babelqueue.connect.harness.LogCapture;
 import java.lang.management.ManagementFactory;

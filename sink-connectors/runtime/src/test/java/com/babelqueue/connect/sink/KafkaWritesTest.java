@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.definition.ConnectionKeys;
 import com.babelqueue.connect.sink.errors.ErrantRecord;
 import com.babelqueue.connect.sink.errors.ErrantRecordHandler;
 import com.babelqueue.connect.sink.errors.ErrantRecords;

@@ -4,7 +4,7 @@ import static com.babelqueue.connect.sink.Records.ORDERS_0;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.envelope.PutAsideHeaders;
 import com.babelqueue.connect.sink.mapping.MessageMapper;

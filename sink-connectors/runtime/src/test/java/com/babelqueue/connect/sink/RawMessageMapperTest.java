@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.KafkaHeaders;
 import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperties;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.sink.mapping.MessageMapper;
 import com.babelqueue.connect.sink.mapping.MessageMappingResult;
 import com.babelqueue.connect.sink.mapping.RecordError;

@@ -2,10 +2,10 @@ package com.babelqueue.connect.sink;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.idempotency.IdempotencyKeys;
 import com.babelqueue.connect.broker.kafka.PartitionIds;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.sink.mapping.MessageMapper;
 import com.babelqueue.connect.sink.mapping.MessageMappingResult;

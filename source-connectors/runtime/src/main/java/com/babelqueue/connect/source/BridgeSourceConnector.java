@@ -1,14 +1,14 @@
 package com.babelqueue.connect.source;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.CheckKey;
-import com.babelqueue.connect.broker.ConfigErrors;
-import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.definition.ConfigErrors;
+import com.babelqueue.connect.broker.definition.ConnectionKeys;
 import com.babelqueue.connect.broker.idempotency.IdempotencySettings;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.metrics.ErrorCounter;
 import com.babelqueue.connect.broker.metrics.TaskReport;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.questions.CheckKey;
 import com.babelqueue.connect.broker.rules.ConverterRules;
 import com.babelqueue.connect.broker.rules.DemandRules;
 import com.babelqueue.connect.broker.rules.Finding;

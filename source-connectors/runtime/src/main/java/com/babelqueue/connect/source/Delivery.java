@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.MessageProperties;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source;
 
-import com.babelqueue.connect.broker.Preview;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.questions.Preview;
 import com.babelqueue.connect.envelope.DeadLetterHeaders;
 import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.envelope.PutAsideHeaders;

@@ -1,8 +1,8 @@
 package com.babelqueue.connect.source;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.CallPool;
 import com.babelqueue.connect.broker.Causes;
+import com.babelqueue.connect.broker.client.CallPool;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.flow.PullCredit;
 import java.time.Duration;

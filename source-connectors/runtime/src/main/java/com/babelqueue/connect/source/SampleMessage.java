@@ -1,9 +1,9 @@
 package com.babelqueue.connect.source;
 
-import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,12 @@
 package com.babelqueue.connect.source;
 
 import com.babelqueue.connect.broker.BrokerBinding;
-import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.Preview;
 import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.message.MetadataHeaders;
+import com.babelqueue.connect.broker.message.NativeHeader;
+import com.babelqueue.connect.broker.questions.Preview;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.source.assignment.QueuePatterns;
 import com.babelqueue.connect.source.mapping.RecordMapper;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.CheckKey;
-import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.definition.ConnectionKeys;
+import com.babelqueue.connect.broker.questions.CheckKey;
 import com.babelqueue.connect.source.offsets.StoredOffset;
 import java.net.InetAddress;
 import java.net.ServerSocket;

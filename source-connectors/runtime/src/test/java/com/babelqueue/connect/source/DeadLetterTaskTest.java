@@ -3,7 +3,7 @@ package com.babelqueue.connect.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.questions.CheckKey;
 import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.harness.ConnectErrorMetrics;

@@ -4,8 +4,8 @@ import static com.babelqueue.connect.source.TestSourceConfig.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.metrics.SkipReason;
+import com.babelqueue.connect.broker.questions.CheckKey;
 import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConfigErrors;

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ConfigErrors;
+import com.babelqueue.connect.broker.definition.ConfigErrors;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;

@@ -2,9 +2,9 @@ package com.babelqueue.connect.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.metrics.SkippedMatches;
 import com.babelqueue.connect.broker.metrics.TaskReport;
+import com.babelqueue.connect.broker.questions.CheckKey;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.LogCapture;
 import java.time.Duration;

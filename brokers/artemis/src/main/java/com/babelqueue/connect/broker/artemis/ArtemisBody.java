@@ -1,6 +1,5 @@
 package com.babelqueue.connect.broker.artemis;
 
-import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.amqp.AmqpValues;
 import com.babelqueue.connect.broker.amqp.internal.WholeCharacters;
 import com.babelqueue.connect.broker.artemis.internal.BodyLimit;
@@ -13,6 +12,7 @@ import com.babelqueue.connect.broker.artemis.internal.SectionReader;
 import com.babelqueue.connect.broker.message.BodyKind;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeText;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package com.babelqueue.connect.broker.artemis;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ProtocolCheck;
-import com.babelqueue.connect.broker.WireProtocol;
+import com.babelqueue.connect.broker.address.ProtocolCheck;
+import com.babelqueue.connect.broker.address.WireProtocol;
 import com.babelqueue.connect.broker.validation.PortCheck;
 import com.babelqueue.connect.logging.EscapingLogger;
 import jakarta.jms.JMSException;

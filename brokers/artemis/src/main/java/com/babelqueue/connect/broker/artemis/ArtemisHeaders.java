@@ -1,8 +1,8 @@
 package com.babelqueue.connect.broker.artemis;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.amqp.AmqpValues;
 import com.babelqueue.connect.broker.artemis.internal.MessageSections;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.envelope.AttemptsRule;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;

@@ -2,10 +2,10 @@ package com.babelqueue.connect.broker.artemis;
 
 import static com.babelqueue.connect.broker.message.MetadataHeaders.add;
 
-import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.amqp.AmqpValues;
 import com.babelqueue.connect.broker.artemis.internal.MessageSections;
+import com.babelqueue.connect.broker.message.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeText;
 import com.babelqueue.connect.envelope.AttemptsRule;
 import jakarta.jms.Message;
 import java.time.Instant;

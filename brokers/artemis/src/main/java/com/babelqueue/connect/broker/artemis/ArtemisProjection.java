@@ -1,6 +1,5 @@
 package com.babelqueue.connect.broker.artemis;
 
-import com.babelqueue.connect.broker.Preview;
 import com.babelqueue.connect.broker.amqp.AmqpValues;
 import com.babelqueue.connect.broker.artemis.internal.JmsTypes;
 import com.babelqueue.connect.broker.artemis.internal.MessageSections;
@@ -9,6 +8,7 @@ import com.babelqueue.connect.broker.message.BodyKind;
 import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.questions.Preview;
 import com.babelqueue.connect.envelope.AsciiWhitespace;
 import com.babelqueue.connect.envelope.Envelope;
 import jakarta.jms.JMSException;

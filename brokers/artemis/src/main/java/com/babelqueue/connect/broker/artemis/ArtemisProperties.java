@@ -1,7 +1,5 @@
 package com.babelqueue.connect.broker.artemis;
 
-import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.amqp.AmqpValues;
 import com.babelqueue.connect.broker.artemis.internal.MessageSections;
 import com.babelqueue.connect.broker.message.LabeledValue;
@@ -9,6 +7,8 @@ import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.message.NativeFields;
+import com.babelqueue.connect.broker.message.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeText;
 import jakarta.jms.Message;
 import java.math.BigInteger;
 import java.time.Clock;

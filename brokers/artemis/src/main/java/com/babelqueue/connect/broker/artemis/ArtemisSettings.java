@@ -3,9 +3,9 @@ package com.babelqueue.connect.broker.artemis;
 import static org.apache.kafka.common.config.ConfigDef.NO_DEFAULT_VALUE;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.artemis.internal.ClientFactory;
 import com.babelqueue.connect.broker.artemis.internal.TolerantProviderFactory;
+import com.babelqueue.connect.broker.definition.ConfigSection;
 import com.babelqueue.connect.broker.tls.TlsClient;
 import com.babelqueue.connect.broker.tls.TlsSettings;
 import com.babelqueue.connect.config.Setting;

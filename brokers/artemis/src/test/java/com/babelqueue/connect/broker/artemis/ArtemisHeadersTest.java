@@ -2,9 +2,9 @@ package com.babelqueue.connect.broker.artemis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.message.LabeledValue;
+import com.babelqueue.connect.broker.message.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeText;
 import com.babelqueue.connect.envelope.AttemptsRule;
 import jakarta.jms.JMSException;
 import java.math.BigDecimal;

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ConfigSection;
-import com.babelqueue.connect.broker.RotatableConfig;
+import com.babelqueue.connect.broker.credentials.RotatableConfig;
+import com.babelqueue.connect.broker.definition.ConfigSection;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;

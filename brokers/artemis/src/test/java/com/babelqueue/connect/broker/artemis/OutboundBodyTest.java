@@ -2,12 +2,12 @@ package com.babelqueue.connect.broker.artemis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.artemis.ArtemisProjection.Fields;
 import com.babelqueue.connect.broker.message.BodyKind;
 import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.envelope.HeaderText;
 import io.netty.buffer.ByteBuf;
 import jakarta.jms.JMSException;

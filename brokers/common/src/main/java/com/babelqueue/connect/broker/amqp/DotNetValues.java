@@ -1,7 +1,7 @@
 package com.babelqueue.connect.broker.amqp;
 
-import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.message.LabeledValue;
+import com.babelqueue.connect.broker.message.NativeText;
 import java.math.BigInteger;
 import java.net.URI;
 import java.time.DateTimeException;

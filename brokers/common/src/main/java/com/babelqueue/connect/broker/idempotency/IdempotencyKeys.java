@@ -1,8 +1,8 @@
 package com.babelqueue.connect.broker.idempotency;
 
-import com.babelqueue.connect.broker.ExactText;
-import com.babelqueue.connect.broker.NativeText;
+import com.babelqueue.connect.broker.message.ExactText;
 import com.babelqueue.connect.broker.message.KafkaHeaders;
+import com.babelqueue.connect.broker.message.NativeText;
 import com.babelqueue.connect.envelope.AsciiWhitespace;
 import java.util.HexFormat;
 import java.util.List;

@@ -1,8 +1,8 @@
 package com.babelqueue.connect.broker.idempotency;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ConfigSection;
-import com.babelqueue.connect.broker.FormValues;
+import com.babelqueue.connect.broker.definition.ConfigSection;
+import com.babelqueue.connect.broker.definition.FormValues;
 import com.babelqueue.connect.config.Setting;
 import java.time.Duration;
 import java.util.List;

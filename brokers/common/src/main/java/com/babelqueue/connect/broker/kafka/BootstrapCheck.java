@@ -3,9 +3,9 @@ package com.babelqueue.connect.broker.kafka;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.LogContext;
-import com.babelqueue.connect.broker.ProtocolProbe;
-import com.babelqueue.connect.broker.WireProtocol;
+import com.babelqueue.connect.broker.address.ProtocolProbe;
+import com.babelqueue.connect.broker.address.WireProtocol;
+import com.babelqueue.connect.broker.client.LogContext;
 import com.babelqueue.connect.broker.tls.TlsFault;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package com.babelqueue.connect.broker.kafka;
 
-import com.babelqueue.connect.broker.CheckKey;
-import com.babelqueue.connect.broker.ConfigSection;
-import com.babelqueue.connect.broker.RotatableConfig;
+import com.babelqueue.connect.broker.credentials.RotatableConfig;
+import com.babelqueue.connect.broker.definition.ConfigSection;
+import com.babelqueue.connect.broker.questions.CheckKey;
 import com.babelqueue.connect.config.NearestName;
 import com.babelqueue.connect.config.Setting;
 import java.io.File;

@@ -2,7 +2,7 @@ package com.babelqueue.connect.broker.kafka;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.Causes;
-import com.babelqueue.connect.broker.LogContext;
+import com.babelqueue.connect.broker.client.LogContext;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,5 @@
 package com.babelqueue.connect.broker.message;
 
-import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.config.Setting;
 import java.util.ArrayList;
 import java.util.HashMap;

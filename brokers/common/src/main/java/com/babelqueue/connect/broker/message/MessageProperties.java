@@ -1,6 +1,5 @@
 package com.babelqueue.connect.broker.message;
 
-import com.babelqueue.connect.broker.NativeText;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.EnumMap;

@@ -1,6 +1,5 @@
 package com.babelqueue.connect.broker.message;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.model.dialect.BrokerDialect;
 import com.babelqueue.connect.broker.model.dialect.Dialects;
 import java.util.List;

@@ -1,7 +1,5 @@
 package com.babelqueue.connect.broker.message;
 
-import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.message.KafkaHeaders.Bytes;
 import com.babelqueue.connect.envelope.HeaderText;
 import java.math.BigDecimal;

@@ -1,6 +1,5 @@
 package com.babelqueue.connect.broker.message;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

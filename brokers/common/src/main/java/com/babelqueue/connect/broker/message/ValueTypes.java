@@ -1,6 +1,5 @@
 package com.babelqueue.connect.broker.message;
 
-import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.envelope.JsonScalars;
 import java.math.BigDecimal;

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.broker.metrics;
 
-import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.questions.CheckKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.broker.rules;
 
-import com.babelqueue.connect.broker.ConfigErrors;
+import com.babelqueue.connect.broker.definition.ConfigErrors;
 import java.util.List;
 import java.util.Locale;
 

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.broker.rules;
 
-import com.babelqueue.connect.broker.HeaderFilter;
 import com.babelqueue.connect.broker.message.CarrierHeaders;
+import com.babelqueue.connect.broker.message.HeaderFilter;
 import com.babelqueue.connect.broker.message.HeaderRenames;
 import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.broker.message.MessageProperty;

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.broker.rules;
 
-import com.babelqueue.connect.broker.HeaderFilter;
+import com.babelqueue.connect.broker.message.HeaderFilter;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Keys;

@@ -3,7 +3,6 @@ package com.babelqueue.connect.broker.rules;
 import static com.babelqueue.connect.broker.rules.Finding.warning;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.kafka.CompactedReturns;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
@@ -15,6 +14,7 @@ import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Converters;
 import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.model.SourceTopics;
+import com.babelqueue.connect.broker.questions.CheckKey;
 import com.babelqueue.connect.broker.rules.Finding.Severity;
 import com.babelqueue.connect.config.NearestName;
 import java.util.ArrayList;

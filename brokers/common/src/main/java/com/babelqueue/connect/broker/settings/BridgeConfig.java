@@ -1,7 +1,7 @@
 package com.babelqueue.connect.broker.settings;
 
-import com.babelqueue.connect.broker.ConfigSection;
-import com.babelqueue.connect.broker.RotatableConfig;
+import com.babelqueue.connect.broker.credentials.RotatableConfig;
+import com.babelqueue.connect.broker.definition.ConfigSection;
 import com.babelqueue.connect.broker.idempotency.IdempotencySettings;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.message.MessageFormat;

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.broker.settings;
 
-import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.questions.CheckKey;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.logging.PrintableText;

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.broker.survey;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.definition.ConnectionKeys;
 import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.rules.TopicRules;
 import com.babelqueue.connect.broker.survey.QueueFacts.State;

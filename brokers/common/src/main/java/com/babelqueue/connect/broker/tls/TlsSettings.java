@@ -1,6 +1,6 @@
 package com.babelqueue.connect.broker.tls;
 
-import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.broker.definition.ConfigSection;
 import com.babelqueue.connect.config.Setting;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package com.babelqueue.connect.broker.validation;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.CheckKey;
-import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.definition.ConnectionKeys;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.questions.CheckKey;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;

@@ -2,10 +2,10 @@ package com.babelqueue.connect.broker.validation;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.Causes;
-import com.babelqueue.connect.broker.CheckKey;
-import com.babelqueue.connect.broker.ConnectionKeys;
 import com.babelqueue.connect.broker.EnvironmentFault;
-import com.babelqueue.connect.broker.LogContext;
+import com.babelqueue.connect.broker.client.LogContext;
+import com.babelqueue.connect.broker.definition.ConnectionKeys;
+import com.babelqueue.connect.broker.questions.CheckKey;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;

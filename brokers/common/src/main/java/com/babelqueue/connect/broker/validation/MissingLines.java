@@ -1,7 +1,7 @@
 package com.babelqueue.connect.broker.validation;
 
-import com.babelqueue.connect.broker.ConfigErrors;
-import com.babelqueue.connect.broker.NativeText;
+import com.babelqueue.connect.broker.definition.ConfigErrors;
+import com.babelqueue.connect.broker.message.NativeText;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Converters;
 import com.babelqueue.connect.broker.model.dialect.BrokerDialect;

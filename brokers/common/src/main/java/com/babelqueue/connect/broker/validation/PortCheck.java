@@ -1,7 +1,7 @@
 package com.babelqueue.connect.broker.validation;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ProtocolProbe;
+import com.babelqueue.connect.broker.address.ProtocolProbe;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;

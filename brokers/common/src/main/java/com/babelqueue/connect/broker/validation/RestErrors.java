@@ -1,9 +1,9 @@
 package com.babelqueue.connect.broker.validation;
 
-import com.babelqueue.connect.broker.CheckKey;
-import com.babelqueue.connect.broker.ConfigErrors;
+import com.babelqueue.connect.broker.definition.ConfigErrors;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.questions.CheckKey;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;

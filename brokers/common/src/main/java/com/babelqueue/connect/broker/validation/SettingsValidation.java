@@ -1,13 +1,13 @@
 package com.babelqueue.connect.broker.validation;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.CheckKey;
-import com.babelqueue.connect.broker.ConfigErrors;
-import com.babelqueue.connect.broker.ConfigSection;
-import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.definition.ConfigErrors;
+import com.babelqueue.connect.broker.definition.ConfigSection;
+import com.babelqueue.connect.broker.definition.ConnectionKeys;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.WorkerVersion;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.questions.CheckKey;
 import com.babelqueue.connect.broker.rules.DemandRules;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.SettingRules;

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.broker.validation;
 
-import com.babelqueue.connect.broker.ConfigErrors;
+import com.babelqueue.connect.broker.definition.ConfigErrors;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Keys;
 import java.util.Map;

@@ -6,7 +6,7 @@ import static com.babelqueue.connect.broker.idempotency.IdempotencyKeys.ofMessag
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.DigestedId;
+import com.babelqueue.connect.broker.message.DigestedId;
 import com.babelqueue.connect.broker.message.LabeledValue;
 import java.math.BigInteger;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package com.babelqueue.connect.broker.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.broker.definition.ConfigSection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

@@ -3,8 +3,6 @@ package com.babelqueue.connect.broker.message;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.contract.GoldenFile;
 import java.math.BigDecimal;
 import java.math.BigInteger;

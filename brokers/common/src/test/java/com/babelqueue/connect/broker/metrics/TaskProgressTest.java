@@ -2,8 +2,8 @@ package com.babelqueue.connect.broker.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.CheckKey;
 import com.babelqueue.connect.broker.metrics.UndeliveredRun.Outcome;
+import com.babelqueue.connect.broker.questions.CheckKey;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,8 +3,8 @@ package com.babelqueue.connect.broker.retry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ConfigSection;
-import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.definition.ConfigSection;
+import com.babelqueue.connect.broker.definition.ConnectionKeys;
 import com.babelqueue.connect.broker.metrics.TaskState;
 import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.logging.EscapingLogger;

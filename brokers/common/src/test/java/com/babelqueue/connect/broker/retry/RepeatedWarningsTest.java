@@ -2,7 +2,7 @@ package com.babelqueue.connect.broker.retry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.LogContext;
+import com.babelqueue.connect.broker.client.LogContext;
 import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package com.babelqueue.connect.broker.tls;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.RotatableConfig;
+import com.babelqueue.connect.broker.credentials.RotatableConfig;
 import com.babelqueue.connect.config.Setting;
 import java.io.OutputStream;
 import java.nio.file.Files;

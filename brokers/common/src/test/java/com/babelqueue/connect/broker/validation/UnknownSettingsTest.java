@@ -2,7 +2,7 @@ package com.babelqueue.connect.broker.validation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.questions.CheckKey;
 import com.babelqueue.connect.broker.validation.UnknownSettings.Unknown;
 import com.babelqueue.connect.config.Setting;
 import java.util.List;

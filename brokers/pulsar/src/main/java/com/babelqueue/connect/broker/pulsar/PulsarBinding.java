@@ -4,7 +4,7 @@ import static com.babelqueue.connect.broker.message.MetadataHeaders.add;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.BrokerBinding;
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.pulsar.internal.BinaryStrings;
 import com.babelqueue.connect.envelope.AttemptsRule;
 import java.net.URLEncoder;

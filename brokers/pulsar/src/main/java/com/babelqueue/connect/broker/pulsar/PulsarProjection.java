@@ -1,6 +1,6 @@
 package com.babelqueue.connect.broker.pulsar;
 
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.envelope.ContractHeaders;
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.envelope.HeaderText;

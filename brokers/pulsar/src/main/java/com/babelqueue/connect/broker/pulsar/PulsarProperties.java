@@ -1,10 +1,10 @@
 package com.babelqueue.connect.broker.pulsar;
 
-import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.message.BodyKind;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.message.NativeFields;
+import com.babelqueue.connect.broker.message.NativeText;
 import com.babelqueue.connect.envelope.HeaderText;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

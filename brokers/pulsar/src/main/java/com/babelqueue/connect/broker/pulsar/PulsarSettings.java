@@ -2,9 +2,9 @@ package com.babelqueue.connect.broker.pulsar;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.Causes;
-import com.babelqueue.connect.broker.ConfigSection;
-import com.babelqueue.connect.broker.ProtocolCheck;
-import com.babelqueue.connect.broker.WireProtocol;
+import com.babelqueue.connect.broker.address.ProtocolCheck;
+import com.babelqueue.connect.broker.address.WireProtocol;
+import com.babelqueue.connect.broker.definition.ConfigSection;
 import com.babelqueue.connect.broker.model.dialect.PulsarDialect;
 import com.babelqueue.connect.broker.pulsar.internal.ConnectorTlsFactory;
 import com.babelqueue.connect.broker.tls.TlsClient;

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.broker.pulsar;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.definition.ConnectionKeys;
 import com.babelqueue.connect.broker.pulsar.internal.SchemaRegistry;
 import com.babelqueue.connect.broker.pulsar.internal.SourceClient;
 import com.babelqueue.connect.broker.survey.QueueFacts;

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.broker.rabbitmq;
 
-import com.babelqueue.connect.broker.BrokerUri;
+import com.babelqueue.connect.broker.address.BrokerUri;
 import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.config.StrictValidator;
 import com.rabbitmq.client.ConnectionFactory;

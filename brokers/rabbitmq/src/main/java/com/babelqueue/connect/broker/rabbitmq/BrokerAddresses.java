@@ -1,6 +1,6 @@
 package com.babelqueue.connect.broker.rabbitmq;
 
-import com.babelqueue.connect.broker.AddressList;
+import com.babelqueue.connect.broker.address.AddressList;
 import com.rabbitmq.client.Address;
 
 /**

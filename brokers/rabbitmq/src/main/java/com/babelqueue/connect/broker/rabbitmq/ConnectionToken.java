@@ -1,8 +1,8 @@
 package com.babelqueue.connect.broker.rabbitmq;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.LogContext;
-import com.babelqueue.connect.broker.OAuth2Login;
+import com.babelqueue.connect.broker.client.LogContext;
+import com.babelqueue.connect.broker.oauth.OAuth2Login;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.rabbitmq.client.impl.CredentialsProvider;
 import com.rabbitmq.client.impl.CredentialsRefreshService;

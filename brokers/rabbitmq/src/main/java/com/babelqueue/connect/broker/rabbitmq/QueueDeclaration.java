@@ -1,7 +1,7 @@
 package com.babelqueue.connect.broker.rabbitmq;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.broker.definition.ConfigSection;
 import com.babelqueue.connect.broker.survey.QueueFacts;
 import com.babelqueue.connect.broker.survey.QueueFacts.State;
 import com.babelqueue.connect.broker.survey.QueueSurvey;

@@ -1,10 +1,10 @@
 package com.babelqueue.connect.broker.rabbitmq;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.CallPool;
-import com.babelqueue.connect.broker.LogContext;
-import com.babelqueue.connect.broker.ProtocolCheck;
-import com.babelqueue.connect.broker.WireProtocol;
+import com.babelqueue.connect.broker.address.ProtocolCheck;
+import com.babelqueue.connect.broker.address.WireProtocol;
+import com.babelqueue.connect.broker.client.CallPool;
+import com.babelqueue.connect.broker.client.LogContext;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.rabbitmq.client.Address;
 import com.rabbitmq.client.Connection;

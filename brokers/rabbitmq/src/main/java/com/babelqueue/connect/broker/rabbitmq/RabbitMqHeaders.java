@@ -1,8 +1,8 @@
 package com.babelqueue.connect.broker.rabbitmq;
 
-import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.message.LabeledValue;
+import com.babelqueue.connect.broker.message.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeText;
 import com.babelqueue.connect.broker.rabbitmq.internal.BinaryStrings;
 import com.babelqueue.connect.broker.rabbitmq.internal.ExactTables;
 import com.babelqueue.connect.broker.rabbitmq.internal.ReadableHeaders;

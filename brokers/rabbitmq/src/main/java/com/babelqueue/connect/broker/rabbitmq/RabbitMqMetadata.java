@@ -1,7 +1,7 @@
 package com.babelqueue.connect.broker.rabbitmq;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.MetadataHeaders;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.rabbitmq.internal.BinaryStrings;
 import com.rabbitmq.client.AMQP.BasicProperties;
 import com.rabbitmq.client.Envelope;

@@ -1,9 +1,9 @@
 package com.babelqueue.connect.broker.rabbitmq;
 
-import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.message.NativeFields;
+import com.babelqueue.connect.broker.message.NativeText;
 import com.babelqueue.connect.broker.rabbitmq.internal.BinaryStrings;
 import com.babelqueue.connect.envelope.HeaderText;
 import com.rabbitmq.client.AMQP.BasicProperties;

@@ -1,10 +1,10 @@
 package com.babelqueue.connect.broker.rabbitmq;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ConfigSection;
-import com.babelqueue.connect.broker.FormValues;
-import com.babelqueue.connect.broker.OAuth2Login;
-import com.babelqueue.connect.broker.OAuth2Settings;
+import com.babelqueue.connect.broker.definition.ConfigSection;
+import com.babelqueue.connect.broker.definition.FormValues;
+import com.babelqueue.connect.broker.oauth.OAuth2Login;
+import com.babelqueue.connect.broker.oauth.OAuth2Settings;
 import com.babelqueue.connect.broker.rabbitmq.internal.InboundFrames;
 import com.babelqueue.connect.broker.rabbitmq.internal.OversizeBodies;
 import com.babelqueue.connect.broker.rules.Finding;

@@ -2,7 +2,7 @@ package com.babelqueue.connect.broker.rabbitmq;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Envelope;
 import java.time.Instant;

@@ -3,11 +3,11 @@ package com.babelqueue.connect.broker.rabbitmq;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.BodyKind;
 import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.rabbitmq.internal.ReadableHeaders;
 import com.rabbitmq.client.AMQP.BasicProperties;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.broker.redis;
 
-import com.babelqueue.connect.broker.AddressList;
+import com.babelqueue.connect.broker.address.AddressList;
 import redis.clients.jedis.HostAndPort;
 
 /** Parses a list of {@code host:port} entries, with IPv6 addresses in brackets. Stateless. */

@@ -3,8 +3,8 @@ package com.babelqueue.connect.broker.redis;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ProtocolCheck;
-import com.babelqueue.connect.broker.WireProtocol;
+import com.babelqueue.connect.broker.address.ProtocolCheck;
+import com.babelqueue.connect.broker.address.WireProtocol;
 import com.babelqueue.connect.broker.model.dialect.RedisDialect;
 import com.babelqueue.connect.broker.redis.internal.BoundedConnection;
 import com.babelqueue.connect.config.EnumSetting;

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.broker.redis;
 
-import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.broker.definition.ConfigSection;
 import com.babelqueue.connect.config.Setting;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;

@@ -1,8 +1,8 @@
 package com.babelqueue.connect.broker.redis;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ConfigSection;
-import com.babelqueue.connect.broker.OAuth2Settings;
+import com.babelqueue.connect.broker.definition.ConfigSection;
+import com.babelqueue.connect.broker.oauth.OAuth2Settings;
 import com.babelqueue.connect.broker.redis.internal.BoundedConnection;
 import com.babelqueue.connect.broker.redis.internal.TokenConnection;
 import com.babelqueue.connect.broker.settings.ValueCheck;

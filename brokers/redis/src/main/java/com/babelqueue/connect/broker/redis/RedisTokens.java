@@ -1,7 +1,7 @@
 package com.babelqueue.connect.broker.redis;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.OAuth2Login;
+import com.babelqueue.connect.broker.oauth.OAuth2Login;
 import com.babelqueue.connect.broker.tls.TlsClient;
 import com.babelqueue.connect.config.AsciiText;
 import com.babelqueue.connect.logging.EscapingLogger;

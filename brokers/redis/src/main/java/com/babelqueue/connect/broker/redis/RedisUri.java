@@ -2,7 +2,7 @@ package com.babelqueue.connect.broker.redis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.babelqueue.connect.broker.BrokerUri;
+import com.babelqueue.connect.broker.address.BrokerUri;
 import com.babelqueue.connect.broker.settings.ValueCheck;
 import com.babelqueue.connect.config.StrictValidator;
 import java.net.URI;

@@ -2,8 +2,8 @@ package com.babelqueue.connect.broker.redis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.HexText;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.redis.internal.SkippedValue;
 import com.babelqueue.connect.envelope.HeaderText;
 import java.util.ArrayList;

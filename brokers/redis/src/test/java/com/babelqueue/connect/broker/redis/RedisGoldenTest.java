@@ -3,10 +3,10 @@ package com.babelqueue.connect.broker.redis;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.idempotency.Deduplicator;
 import com.babelqueue.connect.broker.idempotency.Deduplicator.Verdict;
 import com.babelqueue.connect.broker.idempotency.IdempotencyKeys;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.contract.GoldenFile;
 import com.babelqueue.connect.testbroker.redis.RedisTestBroker;
 import java.util.List;

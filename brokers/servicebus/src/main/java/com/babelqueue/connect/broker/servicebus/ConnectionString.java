@@ -1,7 +1,7 @@
 package com.babelqueue.connect.broker.servicebus;
 
 import com.azure.core.amqp.AmqpTransportType;
-import com.babelqueue.connect.broker.BrokerUri;
+import com.babelqueue.connect.broker.address.BrokerUri;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;

@@ -3,11 +3,11 @@ package com.babelqueue.connect.broker.servicebus;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.azure.messaging.servicebus.ServiceBusMessage;
-import com.babelqueue.connect.broker.ExactText;
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.amqp.AmqpValues;
+import com.babelqueue.connect.broker.message.ExactText;
 import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperties;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.envelope.ContractHeaders;
 import com.babelqueue.connect.envelope.Envelope;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.azure.core.amqp.AmqpTransportType;
-import com.babelqueue.connect.broker.RotatableConfig;
+import com.babelqueue.connect.broker.credentials.RotatableConfig;
 import com.babelqueue.connect.envelope.AttemptsRule;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.broker.sqs;
 
-import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.message.LabeledValue;
+import com.babelqueue.connect.broker.message.NativeText;
 import java.math.BigDecimal;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.broker.sqs;
 
-import com.babelqueue.connect.broker.DigestedId;
+import com.babelqueue.connect.broker.message.DigestedId;
 
 /**
  * Makes the group id and the deduplication id of a FIFO message valid for SQS (SQS-3). Stateless.

@@ -2,8 +2,8 @@ package com.babelqueue.connect.broker.sqs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.LabeledValue;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.envelope.JsonMembers;
 import com.babelqueue.connect.envelope.PayloadText;
 import java.util.ArrayList;

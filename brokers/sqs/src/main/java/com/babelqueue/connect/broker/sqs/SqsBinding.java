@@ -1,12 +1,12 @@
 package com.babelqueue.connect.broker.sqs;
 
 import com.babelqueue.connect.broker.BrokerBinding;
-import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.message.LabeledValue;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.message.MetadataHeaders;
 import com.babelqueue.connect.broker.message.NativeFields;
+import com.babelqueue.connect.broker.message.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeText;
 import com.babelqueue.connect.broker.message.ReservedHeader;
 import com.babelqueue.connect.envelope.AttemptsRule;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.broker.sqs;
 
-import com.babelqueue.connect.broker.HttpAddress;
+import com.babelqueue.connect.broker.address.HttpAddress;
 import com.babelqueue.connect.broker.settings.ValueCheck;
 import java.net.URI;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.broker.sqs;
 
-import com.babelqueue.connect.broker.ConfigSection;
-import com.babelqueue.connect.broker.HttpAddress;
+import com.babelqueue.connect.broker.address.HttpAddress;
+import com.babelqueue.connect.broker.definition.ConfigSection;
 import com.babelqueue.connect.config.Setting;
 import java.net.URI;
 import java.time.Clock;

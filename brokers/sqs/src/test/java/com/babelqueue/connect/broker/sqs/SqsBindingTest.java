@@ -2,8 +2,8 @@ package com.babelqueue.connect.broker.sqs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.LabeledValue;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.envelope.AttemptsRule;
 import java.util.List;
 import java.util.Map;

@@ -2,10 +2,10 @@ package com.babelqueue.connect.sink.artemis;
 
 import static org.apache.kafka.common.config.ConfigDef.NO_DEFAULT_VALUE;
 
-import com.babelqueue.connect.broker.ConfigSection;
 import com.babelqueue.connect.broker.artemis.ArtemisProperties;
 import com.babelqueue.connect.broker.artemis.ArtemisSettings;
 import com.babelqueue.connect.broker.artemis.RoutingType;
+import com.babelqueue.connect.broker.definition.ConfigSection;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.NativeFields;
 import com.babelqueue.connect.broker.settings.ValueCheck;

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.sink.pulsar;
 
-import com.babelqueue.connect.broker.ExactText;
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.ExactText;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.pulsar.EncodedSchema;
 import com.babelqueue.connect.broker.pulsar.PulsarProjection;
 import com.babelqueue.connect.broker.pulsar.PulsarProperties;

@@ -1,8 +1,8 @@
 package com.babelqueue.connect.sink.pulsar;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.pulsar.SchemaHeader;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.PreviewedSend;

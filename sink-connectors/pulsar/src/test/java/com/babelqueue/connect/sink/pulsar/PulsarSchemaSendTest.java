@@ -3,7 +3,7 @@ package com.babelqueue.connect.sink.pulsar;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.pulsar.EncodedSchema;
 import com.babelqueue.connect.broker.pulsar.SchemaHeader;
 import com.babelqueue.connect.contract.SendProbe;

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.sink.rabbitmq;
 
-import com.babelqueue.connect.broker.ConfigErrors;
-import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.broker.definition.ConfigErrors;
+import com.babelqueue.connect.broker.definition.ConfigSection;
 import com.babelqueue.connect.broker.message.NativeFields;
 import com.babelqueue.connect.broker.rabbitmq.ManagedService;
 import com.babelqueue.connect.broker.rabbitmq.QueueDeclaration;

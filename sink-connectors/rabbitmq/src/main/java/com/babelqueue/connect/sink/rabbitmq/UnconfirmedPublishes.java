@@ -1,7 +1,7 @@
 package com.babelqueue.connect.sink.rabbitmq;
 
-import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.NativeText;
+import com.babelqueue.connect.broker.message.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeText;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqHeaders;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqProperties;
 import com.babelqueue.connect.sink.Send;

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.sink.rabbitmq;
 
-import com.babelqueue.connect.broker.LogContext;
+import com.babelqueue.connect.broker.client.LogContext;
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.io.IOException;
 import java.net.Socket;

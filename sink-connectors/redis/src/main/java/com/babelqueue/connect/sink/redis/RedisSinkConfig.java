@@ -2,7 +2,7 @@ package com.babelqueue.connect.sink.redis;
 
 import static org.apache.kafka.common.config.ConfigDef.NO_DEFAULT_VALUE;
 
-import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.broker.definition.ConfigSection;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.message.NativeFields;
 import com.babelqueue.connect.broker.redis.HashSlots;

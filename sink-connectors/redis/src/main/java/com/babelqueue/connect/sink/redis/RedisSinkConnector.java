@@ -1,7 +1,7 @@
 package com.babelqueue.connect.sink.redis;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ConfigErrors;
+import com.babelqueue.connect.broker.definition.ConfigErrors;
 import com.babelqueue.connect.broker.redis.LaravelQueue;
 import com.babelqueue.connect.broker.redis.ListEnd;
 import com.babelqueue.connect.broker.redis.RedisMode;

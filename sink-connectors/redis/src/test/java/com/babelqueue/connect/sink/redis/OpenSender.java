@@ -1,7 +1,7 @@
 package com.babelqueue.connect.sink.redis;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.sink.LossDetection;

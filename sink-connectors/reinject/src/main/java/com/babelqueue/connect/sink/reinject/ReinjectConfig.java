@@ -1,8 +1,8 @@
 package com.babelqueue.connect.sink.reinject;
 
-import com.babelqueue.connect.broker.ConfigSection;
-import com.babelqueue.connect.broker.ConnectionKeys;
-import com.babelqueue.connect.broker.RotatableConfig;
+import com.babelqueue.connect.broker.credentials.RotatableConfig;
+import com.babelqueue.connect.broker.definition.ConfigSection;
+import com.babelqueue.connect.broker.definition.ConnectionKeys;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RetryTiers;
 import com.babelqueue.connect.broker.kafka.RetryTopic;

@@ -1,9 +1,9 @@
 package com.babelqueue.connect.sink.reinject;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ConfigErrors;
-import com.babelqueue.connect.broker.ConnectionKeys;
-import com.babelqueue.connect.broker.FormValues;
+import com.babelqueue.connect.broker.definition.ConfigErrors;
+import com.babelqueue.connect.broker.definition.ConnectionKeys;
+import com.babelqueue.connect.broker.definition.FormValues;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RetryTopic;

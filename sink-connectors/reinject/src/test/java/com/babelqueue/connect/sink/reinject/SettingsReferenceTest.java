@@ -1,6 +1,6 @@
 package com.babelqueue.connect.sink.reinject;
 
-import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.broker.definition.ConfigSection;
 import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.contract.ReferencePages;
 import com.babelqueue.connect.contract.SettingsReference;

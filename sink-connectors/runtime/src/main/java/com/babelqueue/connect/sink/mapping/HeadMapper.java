@@ -1,6 +1,5 @@
 package com.babelqueue.connect.sink.mapping;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.BodyKind;
 import com.babelqueue.connect.broker.message.CarrierHeaders;
 import com.babelqueue.connect.broker.message.MessageFormat;
@@ -8,6 +7,7 @@ import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.message.NativeFields;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.envelope.Envelope;
 import com.babelqueue.connect.sink.OutboundMessage;

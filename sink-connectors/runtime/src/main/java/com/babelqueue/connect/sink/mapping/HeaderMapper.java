@@ -1,14 +1,14 @@
 package com.babelqueue.connect.sink.mapping;
 
-import com.babelqueue.connect.broker.HeaderFilter;
-import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.message.CarrierHeaders;
+import com.babelqueue.connect.broker.message.HeaderFilter;
 import com.babelqueue.connect.broker.message.HeaderRenames;
 import com.babelqueue.connect.broker.message.KafkaHeaders;
 import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.message.MetadataHeaders;
+import com.babelqueue.connect.broker.message.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeText;
 import com.babelqueue.connect.envelope.AsciiWhitespace;
 import com.babelqueue.connect.envelope.ContractHeaders;
 import com.babelqueue.connect.envelope.Envelope;

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.sink.mapping;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.CarrierHeaders;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.sink.SinkConfig;

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.sink.mapping;
 
-import com.babelqueue.connect.broker.ExactText;
+import com.babelqueue.connect.broker.message.ExactText;
 import com.babelqueue.connect.envelope.JsonScalars;
 import com.babelqueue.connect.envelope.MemberPath;
 import com.babelqueue.connect.envelope.PayloadText;

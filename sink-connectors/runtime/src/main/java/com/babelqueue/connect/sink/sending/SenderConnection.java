@@ -1,7 +1,7 @@
 package com.babelqueue.connect.sink.sending;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.LogContext;
+import com.babelqueue.connect.broker.client.LogContext;
 import com.babelqueue.connect.broker.retry.AdaptiveTimeout;
 import com.babelqueue.connect.broker.retry.Backoff;
 import com.babelqueue.connect.broker.retry.Reconnector;

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.sink.settings;
 
-import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.broker.definition.ConfigSection;
 import com.babelqueue.connect.broker.message.BodyKind;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.settings.ValueCheck;

@@ -1,10 +1,10 @@
 package com.babelqueue.connect.sink.servicebus;
 
 import com.azure.messaging.servicebus.ServiceBusMessage;
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
 import com.babelqueue.connect.broker.servicebus.ServiceBusProjection;
 import com.babelqueue.connect.broker.servicebus.ServiceBusProjection.Fields;

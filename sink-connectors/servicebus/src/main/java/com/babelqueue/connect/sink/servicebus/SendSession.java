@@ -1,7 +1,7 @@
 package com.babelqueue.connect.sink.servicebus;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.LogContext;
+import com.babelqueue.connect.broker.client.LogContext;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
 import com.babelqueue.connect.broker.servicebus.ServiceBusClients;
 import com.babelqueue.connect.broker.servicebus.ServiceBusFailures;

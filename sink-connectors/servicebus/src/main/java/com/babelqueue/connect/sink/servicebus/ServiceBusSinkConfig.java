@@ -3,7 +3,7 @@ package com.babelqueue.connect.sink.servicebus;
 import static org.apache.kafka.common.config.ConfigDef.NO_DEFAULT_VALUE;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.broker.definition.ConfigSection;
 import com.babelqueue.connect.broker.message.MessageFormat;
 import com.babelqueue.connect.broker.message.NativeFields;
 import com.babelqueue.connect.broker.servicebus.EntityPath;

@@ -1,10 +1,10 @@
 package com.babelqueue.connect.sink.servicebus;
 
 import com.azure.messaging.servicebus.ServiceBusMessage;
-import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.Preview;
 import com.babelqueue.connect.broker.amqp.AmqpValues;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeHeader;
+import com.babelqueue.connect.broker.questions.Preview;
 import com.babelqueue.connect.sink.PreviewedSend;
 import com.babelqueue.connect.sink.SinkConfig;
 import com.babelqueue.connect.sink.SinkPreview;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.azure.messaging.servicebus.ServiceBusReceivedMessage;
-import com.babelqueue.connect.broker.DigestedId;
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.DigestedId;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.contract.SendProbe.Kind;

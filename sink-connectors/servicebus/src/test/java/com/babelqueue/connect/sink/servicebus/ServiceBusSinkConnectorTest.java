@@ -2,8 +2,8 @@ package com.babelqueue.connect.sink.servicebus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.CheckKey;
-import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.definition.ConnectionKeys;
+import com.babelqueue.connect.broker.questions.CheckKey;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.broker.survey.QueueSurvey;

@@ -1,8 +1,8 @@
 package com.babelqueue.connect.sink.sqs;
 
-import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeText;
 import com.babelqueue.connect.broker.sqs.FifoIds;
 import com.babelqueue.connect.broker.sqs.PackedAttribute;
 import com.babelqueue.connect.broker.sqs.ResolvedQueue;

@@ -3,7 +3,7 @@ package com.babelqueue.connect.sink.sqs;
 import static com.babelqueue.connect.broker.sqs.SqsFailures.isThrottling;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.CallPool;
+import com.babelqueue.connect.broker.client.CallPool;
 import com.babelqueue.connect.broker.settings.TaskSettings;
 import com.babelqueue.connect.broker.sqs.LinkCapacity;
 import com.babelqueue.connect.broker.sqs.SqsBinding;

@@ -3,7 +3,7 @@ package com.babelqueue.connect.sink.sqs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SendProbe;
 import com.babelqueue.connect.envelope.Envelope;

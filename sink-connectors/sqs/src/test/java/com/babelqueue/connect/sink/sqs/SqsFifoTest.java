@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.DigestedId;
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.DigestedId;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.sqs.SqsSettings;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SendProbe;

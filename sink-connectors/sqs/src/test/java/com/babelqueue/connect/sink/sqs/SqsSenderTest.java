@@ -11,9 +11,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 import static software.amazon.awssdk.services.sqs.model.QueueAttributeName.APPROXIMATE_NUMBER_OF_MESSAGES_DELAYED;
 
-import com.babelqueue.connect.broker.DigestedId;
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.DigestedId;
 import com.babelqueue.connect.broker.message.LabeledValue;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.sqs.PackedAttribute;
 import com.babelqueue.connect.broker.sqs.SqsSettings;
 import com.babelqueue.connect.contract.Envelopes;

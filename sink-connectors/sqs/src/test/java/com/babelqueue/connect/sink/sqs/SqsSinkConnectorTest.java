@@ -2,7 +2,7 @@ package com.babelqueue.connect.sink.sqs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.definition.ConnectionKeys;
 import com.babelqueue.connect.harness.ConfigErrors;
 import com.babelqueue.connect.testbroker.sqs.SqsTestBroker;
 import java.util.HashMap;

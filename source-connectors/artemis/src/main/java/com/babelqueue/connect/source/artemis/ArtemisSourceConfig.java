@@ -2,9 +2,9 @@ package com.babelqueue.connect.source.artemis;
 
 import static org.apache.kafka.common.config.ConfigDef.NO_DEFAULT_VALUE;
 
-import com.babelqueue.connect.broker.ConfigSection;
-import com.babelqueue.connect.broker.QueueNames;
 import com.babelqueue.connect.broker.artemis.ArtemisSettings;
+import com.babelqueue.connect.broker.definition.ConfigSection;
+import com.babelqueue.connect.broker.definition.QueueNames;
 import com.babelqueue.connect.config.Setting;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;

@@ -2,12 +2,12 @@ package com.babelqueue.connect.source.artemis;
 
 import static com.babelqueue.connect.broker.message.MetadataHeaders.add;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.artemis.ArtemisBinding;
 import com.babelqueue.connect.broker.artemis.ArtemisMetadata;
 import com.babelqueue.connect.broker.message.BodyKind;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.envelope.AttemptsRule;
 import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.source.DeliveryBuilder;

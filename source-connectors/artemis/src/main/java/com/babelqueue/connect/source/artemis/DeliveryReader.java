@@ -1,6 +1,5 @@
 package com.babelqueue.connect.source.artemis;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.artemis.ArtemisBinding;
 import com.babelqueue.connect.broker.artemis.ArtemisBody;
 import com.babelqueue.connect.broker.artemis.ArtemisHeaders;
@@ -9,6 +8,7 @@ import com.babelqueue.connect.broker.artemis.ArtemisProperties;
 import com.babelqueue.connect.broker.artemis.internal.MessageSections;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.model.dialect.ArtemisDialect;
 import com.babelqueue.connect.envelope.AttemptsRule;
 import com.babelqueue.connect.source.Delivery;

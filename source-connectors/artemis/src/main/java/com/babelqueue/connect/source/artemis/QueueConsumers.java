@@ -1,9 +1,9 @@
 package com.babelqueue.connect.source.artemis;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ParallelCalls;
 import com.babelqueue.connect.broker.artemis.ArtemisFailures;
 import com.babelqueue.connect.broker.artemis.internal.WriteBatch;
+import com.babelqueue.connect.broker.client.ParallelCalls;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.QueueChange;

@@ -4,7 +4,6 @@ import static com.babelqueue.connect.broker.artemis.RoutingType.ANYCAST;
 import static com.babelqueue.connect.broker.artemis.RoutingType.MULTICAST;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ParallelCalls;
 import com.babelqueue.connect.broker.artemis.ArtemisConnections;
 import com.babelqueue.connect.broker.artemis.ArtemisFailures;
 import com.babelqueue.connect.broker.artemis.ConnectionLoss;
@@ -13,6 +12,7 @@ import com.babelqueue.connect.broker.artemis.ManagementClient;
 import com.babelqueue.connect.broker.artemis.ManagementLookup;
 import com.babelqueue.connect.broker.artemis.QueueDescription;
 import com.babelqueue.connect.broker.artemis.RoutingType;
+import com.babelqueue.connect.broker.client.ParallelCalls;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.settings.PluginFindings;
 import jakarta.jms.JMSException;

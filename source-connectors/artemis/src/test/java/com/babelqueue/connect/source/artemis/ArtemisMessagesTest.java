@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.artemis.internal.InboundMessage;
 import com.babelqueue.connect.broker.message.BodyKind;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.testbroker.artemis.EncodedMessage;

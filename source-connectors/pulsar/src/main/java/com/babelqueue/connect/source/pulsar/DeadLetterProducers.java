@@ -1,8 +1,8 @@
 package com.babelqueue.connect.source.pulsar;
 
 import com.babelqueue.connect.broker.Causes;
-import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.NativeText;
+import com.babelqueue.connect.broker.message.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeText;
 import com.babelqueue.connect.broker.pulsar.EncodedSchema;
 import com.babelqueue.connect.broker.pulsar.PulsarTopic;
 import com.babelqueue.connect.broker.pulsar.SchemaHeader;

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source.pulsar;
 
-import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.NativeText;
+import com.babelqueue.connect.broker.message.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeText;
 import com.babelqueue.connect.broker.pulsar.EncryptionKeys;
 import com.babelqueue.connect.broker.pulsar.PulsarBinding;
 import com.babelqueue.connect.broker.pulsar.PulsarProperties;

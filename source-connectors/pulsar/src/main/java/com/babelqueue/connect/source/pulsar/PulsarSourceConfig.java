@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source.pulsar;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.broker.definition.ConfigSection;
 import com.babelqueue.connect.broker.pulsar.EncryptionKeys;
 import com.babelqueue.connect.broker.pulsar.PassThrough;
 import com.babelqueue.connect.broker.pulsar.PulsarClients;

@@ -1,8 +1,8 @@
 package com.babelqueue.connect.source.pulsar;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ConfigErrors;
-import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.definition.ConfigErrors;
+import com.babelqueue.connect.broker.definition.ConnectionKeys;
 import com.babelqueue.connect.broker.pulsar.PassThrough;
 import com.babelqueue.connect.broker.pulsar.PulsarClients;
 import com.babelqueue.connect.broker.pulsar.PulsarSettings;

@@ -3,12 +3,12 @@ package com.babelqueue.connect.source.pulsar;
 import static com.babelqueue.connect.broker.message.MetadataHeaders.add;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.Preview;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.pulsar.PulsarBinding;
 import com.babelqueue.connect.broker.pulsar.PulsarTopic;
+import com.babelqueue.connect.broker.questions.Preview;
 import com.babelqueue.connect.envelope.AttemptsRule;
 import com.babelqueue.connect.source.DeliveryBuilder;
 import com.babelqueue.connect.source.SampleMessage;

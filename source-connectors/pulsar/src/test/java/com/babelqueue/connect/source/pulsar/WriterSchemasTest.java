@@ -2,7 +2,7 @@ package com.babelqueue.connect.source.pulsar;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.pulsar.SchemaHeader;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.FreePorts;

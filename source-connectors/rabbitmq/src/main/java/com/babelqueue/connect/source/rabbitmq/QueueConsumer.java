@@ -1,9 +1,9 @@
 package com.babelqueue.connect.source.rabbitmq;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.message.MessageProperties;
+import com.babelqueue.connect.broker.message.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeText;
 import com.babelqueue.connect.broker.rabbitmq.Amqp10Value;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqBinding;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqHeaders;

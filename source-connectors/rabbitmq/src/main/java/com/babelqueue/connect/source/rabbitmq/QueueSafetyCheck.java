@@ -3,7 +3,7 @@ package com.babelqueue.connect.source.rabbitmq;
 import static com.babelqueue.connect.source.rabbitmq.QueueProperties.DEAD_LETTER_EXCHANGE;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ParallelCalls;
+import com.babelqueue.connect.broker.client.ParallelCalls;
 import com.babelqueue.connect.broker.rabbitmq.QueueCounts;
 import com.babelqueue.connect.broker.rabbitmq.QueueDeclaration;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures;

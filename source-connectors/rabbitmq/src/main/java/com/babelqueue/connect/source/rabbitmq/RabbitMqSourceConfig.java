@@ -2,9 +2,9 @@ package com.babelqueue.connect.source.rabbitmq;
 
 import static org.apache.kafka.common.config.ConfigDef.NO_DEFAULT_VALUE;
 
-import com.babelqueue.connect.broker.ConfigSection;
-import com.babelqueue.connect.broker.HttpAddress;
-import com.babelqueue.connect.broker.QueueNames;
+import com.babelqueue.connect.broker.address.HttpAddress;
+import com.babelqueue.connect.broker.definition.ConfigSection;
+import com.babelqueue.connect.broker.definition.QueueNames;
 import com.babelqueue.connect.broker.rabbitmq.QueueDeclaration;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqSettings;
 import com.babelqueue.connect.config.Setting;

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.source.rabbitmq;
 
-import com.babelqueue.connect.broker.Preview;
+import com.babelqueue.connect.broker.questions.Preview;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqHeaders;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqProperties;
 import com.babelqueue.connect.source.DeliveryBuilder;

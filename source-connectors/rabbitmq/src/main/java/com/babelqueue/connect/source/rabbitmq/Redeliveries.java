@@ -1,6 +1,6 @@
 package com.babelqueue.connect.source.rabbitmq;
 
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.source.rabbitmq.DeliveryTags.Frame;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;

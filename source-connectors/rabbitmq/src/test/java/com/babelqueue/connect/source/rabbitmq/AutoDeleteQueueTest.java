@@ -2,7 +2,7 @@ package com.babelqueue.connect.source.rabbitmq;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.CheckKey;
+import com.babelqueue.connect.broker.questions.CheckKey;
 import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.contract.SystemTest;

@@ -2,7 +2,7 @@ package com.babelqueue.connect.source.rabbitmq;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.rabbitmq.client.Connection;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source.redis;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ParallelCalls;
+import com.babelqueue.connect.broker.client.ParallelCalls;
 import com.babelqueue.connect.broker.redis.MasterWatch;
 import com.babelqueue.connect.broker.redis.RedisConnections;
 import com.babelqueue.connect.broker.redis.internal.BoundedConnection;

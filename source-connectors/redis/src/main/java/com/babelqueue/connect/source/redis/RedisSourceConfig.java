@@ -2,8 +2,8 @@ package com.babelqueue.connect.source.redis;
 
 import static org.apache.kafka.common.config.ConfigDef.NO_DEFAULT_VALUE;
 
-import com.babelqueue.connect.broker.ConfigSection;
-import com.babelqueue.connect.broker.QueueNames;
+import com.babelqueue.connect.broker.definition.ConfigSection;
+import com.babelqueue.connect.broker.definition.QueueNames;
 import com.babelqueue.connect.broker.redis.HashSlots;
 import com.babelqueue.connect.broker.redis.LaravelQueue;
 import com.babelqueue.connect.broker.redis.ListEnd;

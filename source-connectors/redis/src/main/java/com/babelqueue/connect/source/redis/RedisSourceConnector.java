@@ -1,8 +1,8 @@
 package com.babelqueue.connect.source.redis;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ConfigErrors;
-import com.babelqueue.connect.broker.ParallelCalls;
+import com.babelqueue.connect.broker.client.ParallelCalls;
+import com.babelqueue.connect.broker.definition.ConfigErrors;
 import com.babelqueue.connect.broker.redis.RedisConnections;
 import com.babelqueue.connect.broker.redis.RedisFailures;
 import com.babelqueue.connect.broker.redis.RedisSettings;

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source.redis;
 
-import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.Preview;
+import com.babelqueue.connect.broker.message.NativeHeader;
+import com.babelqueue.connect.broker.questions.Preview;
 import com.babelqueue.connect.broker.redis.RedisElement;
 import com.babelqueue.connect.broker.redis.StreamEntry;
 import com.babelqueue.connect.source.DeliveryBuilder;

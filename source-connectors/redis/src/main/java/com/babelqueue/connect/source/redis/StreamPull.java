@@ -2,8 +2,8 @@ package com.babelqueue.connect.source.redis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.MessageFormat;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.redis.EntryFields;
 import com.babelqueue.connect.broker.redis.RedisFailures;
 import com.babelqueue.connect.broker.redis.StreamEntry;

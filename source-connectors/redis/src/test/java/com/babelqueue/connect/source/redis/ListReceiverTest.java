@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.data.Percentage.withPercentage;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.source.Delivery;

@@ -1,8 +1,8 @@
 package com.babelqueue.connect.source.assignment;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.LogContext;
-import com.babelqueue.connect.broker.RotatableConfig;
+import com.babelqueue.connect.broker.client.LogContext;
+import com.babelqueue.connect.broker.credentials.RotatableConfig;
 import com.babelqueue.connect.broker.metrics.SkipReason;
 import com.babelqueue.connect.broker.metrics.SkippedMatches;
 import com.babelqueue.connect.broker.metrics.TaskState;

@@ -1,10 +1,10 @@
 package com.babelqueue.connect.source.engine;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.idempotency.Deduplicator;
 import com.babelqueue.connect.broker.idempotency.Deduplicator.Verdict;
+import com.babelqueue.connect.broker.message.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeText;
 import com.babelqueue.connect.broker.retry.Backoff;
 import com.babelqueue.connect.broker.retry.StoreRetries;
 import com.babelqueue.connect.envelope.AsciiWhitespace;

@@ -1,8 +1,8 @@
 package com.babelqueue.connect.source.engine;
 
 import com.babelqueue.connect.broker.BrokerBinding;
-import com.babelqueue.connect.broker.CallPool;
-import com.babelqueue.connect.broker.LogContext;
+import com.babelqueue.connect.broker.client.CallPool;
+import com.babelqueue.connect.broker.client.LogContext;
 import com.babelqueue.connect.broker.kafka.TopicStates;
 import com.babelqueue.connect.broker.metrics.MetricsRegistration;
 import com.babelqueue.connect.broker.model.ConnectorSettings;

@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source.engine;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.LogContext;
+import com.babelqueue.connect.broker.client.LogContext;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.source.SourceConfig;

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.source.mapping;
 
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.SourceTopics;
 import com.babelqueue.connect.broker.model.TransformChain;

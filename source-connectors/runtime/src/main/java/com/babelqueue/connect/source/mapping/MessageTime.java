@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source.mapping;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.model.dialect.BrokerDialect;
 import com.babelqueue.connect.broker.model.dialect.Dialects;
 import com.babelqueue.connect.source.Delivery;

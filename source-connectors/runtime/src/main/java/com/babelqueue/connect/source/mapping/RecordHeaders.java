@@ -1,10 +1,8 @@
 package com.babelqueue.connect.source.mapping;
 
 import com.babelqueue.connect.broker.BrokerBinding;
-import com.babelqueue.connect.broker.HeaderFilter;
-import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.message.CarrierHeaders;
+import com.babelqueue.connect.broker.message.HeaderFilter;
 import com.babelqueue.connect.broker.message.HeaderRenames;
 import com.babelqueue.connect.broker.message.KafkaHeaders;
 import com.babelqueue.connect.broker.message.KafkaHeaders.Bytes;
@@ -13,6 +11,8 @@ import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.message.MetadataHeaders;
+import com.babelqueue.connect.broker.message.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeText;
 import com.babelqueue.connect.envelope.AsciiWhitespace;
 import com.babelqueue.connect.envelope.ContractHeaders;
 import com.babelqueue.connect.envelope.DeadLetterHeaders;

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.source.mapping;
 
-import com.babelqueue.connect.broker.NativeText;
+import com.babelqueue.connect.broker.message.NativeText;
 import java.nio.charset.StandardCharsets;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.source.SourceRecord;

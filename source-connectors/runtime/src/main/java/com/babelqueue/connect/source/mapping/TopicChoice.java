@@ -1,10 +1,10 @@
 package com.babelqueue.connect.source.mapping;
 
-import com.babelqueue.connect.broker.NativeText;
 import com.babelqueue.connect.broker.kafka.TopicState;
 import com.babelqueue.connect.broker.kafka.TopicStates;
 import com.babelqueue.connect.broker.message.BodyPath;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeText;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.model.TransformChain;

@@ -1,9 +1,9 @@
 package com.babelqueue.connect.source.offsets;
 
-import com.babelqueue.connect.broker.ExactText;
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.ExactText;
 import com.babelqueue.connect.broker.message.LabeledValue;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.model.dialect.ArtemisDialect;
 import com.babelqueue.connect.broker.model.dialect.ServiceBusDialect;
 import com.babelqueue.connect.source.Delivery;

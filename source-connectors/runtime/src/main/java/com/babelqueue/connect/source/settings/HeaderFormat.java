@@ -1,8 +1,8 @@
 package com.babelqueue.connect.source.settings;
 
-import com.babelqueue.connect.broker.ExactText;
-import com.babelqueue.connect.broker.NativeText;
+import com.babelqueue.connect.broker.message.ExactText;
 import com.babelqueue.connect.broker.message.LabeledValue;
+import com.babelqueue.connect.broker.message.NativeText;
 import com.babelqueue.connect.broker.model.Converters;
 import java.math.BigDecimal;
 import java.time.Instant;

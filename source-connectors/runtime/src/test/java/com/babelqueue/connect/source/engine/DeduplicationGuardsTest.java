@@ -5,7 +5,7 @@ import static com.babelqueue.connect.source.engine.EngineWalk.bodies;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.source.ScriptedBroker;
 import com.babelqueue.connect.source.ScriptedStore;
 import com.babelqueue.connect.source.TestTicker;

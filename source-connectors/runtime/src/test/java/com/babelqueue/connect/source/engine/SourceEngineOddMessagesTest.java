@@ -3,7 +3,7 @@ package com.babelqueue.connect.source.engine;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.envelope.DeadLetterHeaders;
 import com.babelqueue.connect.harness.LogWarnings;
 import com.babelqueue.connect.source.DeliveryBuilder;

@@ -2,7 +2,7 @@ package com.babelqueue.connect.source.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.conformance.BlockRunner;
 import com.babelqueue.connect.conformance.Case;
 import com.babelqueue.connect.conformance.Fields;

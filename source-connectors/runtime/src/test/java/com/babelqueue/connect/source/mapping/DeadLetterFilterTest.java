@@ -7,9 +7,9 @@ import static com.babelqueue.connect.source.mapping.RecordMapperTest.produced;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.source.DeliveryBuilder;
 import com.babelqueue.connect.source.TestEnvelopes;
 import com.babelqueue.connect.source.TestSourceConfig;

@@ -3,7 +3,7 @@ package com.babelqueue.connect.source.mapping;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.contract.GoldenFile;
 import com.babelqueue.connect.source.engine.EngineWalk;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package com.babelqueue.connect.source.mapping;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.envelope.PutAsideHeaders;
 import com.babelqueue.connect.source.Deliveries;
 import com.babelqueue.connect.source.Delivery;

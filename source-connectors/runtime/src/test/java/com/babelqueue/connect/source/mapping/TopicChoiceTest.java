@@ -6,7 +6,7 @@ import static com.babelqueue.connect.source.mapping.RecordMapperTest.map;
 import static com.babelqueue.connect.source.mapping.RecordMapperTest.produced;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.SourceTopics;
 import com.babelqueue.connect.envelope.PutAsideHeaders;

@@ -4,11 +4,11 @@ import static com.babelqueue.connect.source.TestEnvelopes.CREATED_AT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.BodyKind;
 import com.babelqueue.connect.broker.message.LabeledValue;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.contract.GoldenFile;
 import com.babelqueue.connect.source.Deliveries;
 import com.babelqueue.connect.source.Delivery;

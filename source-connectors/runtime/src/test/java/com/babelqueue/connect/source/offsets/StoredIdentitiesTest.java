@@ -4,7 +4,7 @@ import static com.babelqueue.connect.source.offsets.QueueMessage.withId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.source.Delivery;
 import java.time.Instant;
 import java.util.List;

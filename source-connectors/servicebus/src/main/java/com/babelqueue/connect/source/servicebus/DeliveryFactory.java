@@ -1,10 +1,10 @@
 package com.babelqueue.connect.source.servicebus;
 
 import com.azure.messaging.servicebus.ServiceBusReceivedMessage;
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.model.dialect.ServiceBusDialect;
 import com.babelqueue.connect.broker.servicebus.DeliveryLimits;
 import com.babelqueue.connect.broker.servicebus.ServiceBusBinding;

@@ -2,7 +2,7 @@ package com.babelqueue.connect.source.servicebus;
 
 import static org.apache.kafka.common.config.ConfigDef.NO_DEFAULT_VALUE;
 
-import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.broker.definition.ConfigSection;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
 import com.babelqueue.connect.broker.servicebus.ServiceBusFailures;
 import com.babelqueue.connect.broker.servicebus.ServiceBusSettings;

@@ -2,10 +2,10 @@ package com.babelqueue.connect.source.servicebus;
 
 import static com.babelqueue.connect.broker.message.MetadataHeaders.add;
 
-import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.Preview;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeHeader;
+import com.babelqueue.connect.broker.questions.Preview;
 import com.babelqueue.connect.broker.servicebus.ServiceBusBinding;
 import com.babelqueue.connect.envelope.AttemptsRule;
 import com.babelqueue.connect.source.DeliveryBuilder;

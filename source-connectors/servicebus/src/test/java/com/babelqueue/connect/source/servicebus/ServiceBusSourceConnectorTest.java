@@ -3,7 +3,7 @@ package com.babelqueue.connect.source.servicebus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.azure.messaging.servicebus.ServiceBusMessage;
-import com.babelqueue.connect.broker.ConnectionKeys;
+import com.babelqueue.connect.broker.definition.ConnectionKeys;
 import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusServer;

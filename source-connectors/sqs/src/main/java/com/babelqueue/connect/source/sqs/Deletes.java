@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source.sqs;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.LogContext;
+import com.babelqueue.connect.broker.client.LogContext;
 import com.babelqueue.connect.broker.sqs.SqsBinding;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.sqs.FailingQueues.Call;

@@ -1,8 +1,8 @@
 package com.babelqueue.connect.source.sqs;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ParallelCalls;
-import com.babelqueue.connect.broker.ParallelCalls.Question;
+import com.babelqueue.connect.broker.client.ParallelCalls;
+import com.babelqueue.connect.broker.client.ParallelCalls.Question;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

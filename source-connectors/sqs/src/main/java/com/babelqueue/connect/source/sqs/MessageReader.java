@@ -2,9 +2,9 @@ package com.babelqueue.connect.source.sqs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.sqs.PackedAttribute;
 import com.babelqueue.connect.broker.sqs.SqsBinding;
 import com.babelqueue.connect.logging.EscapingLogger;

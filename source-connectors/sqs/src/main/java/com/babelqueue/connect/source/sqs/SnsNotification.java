@@ -3,8 +3,8 @@ package com.babelqueue.connect.source.sqs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.toCollection;
 
-import com.babelqueue.connect.broker.ExactText;
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.ExactText;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.envelope.JsonMembers;
 import java.util.ArrayList;
 import java.util.Base64;

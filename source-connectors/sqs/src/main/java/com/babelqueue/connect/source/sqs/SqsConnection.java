@@ -1,8 +1,8 @@
 package com.babelqueue.connect.source.sqs;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.CallPool;
-import com.babelqueue.connect.broker.LogContext;
+import com.babelqueue.connect.broker.client.CallPool;
+import com.babelqueue.connect.broker.client.LogContext;
 import com.babelqueue.connect.broker.retry.Backoff;
 import com.babelqueue.connect.broker.sqs.ResolvedQueue;
 import com.babelqueue.connect.broker.sqs.SqsClients;

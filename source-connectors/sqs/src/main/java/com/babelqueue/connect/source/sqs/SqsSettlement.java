@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source.sqs;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.CallPool;
+import com.babelqueue.connect.broker.client.CallPool;
 import com.babelqueue.connect.broker.sqs.ResolvedQueue;
 import com.babelqueue.connect.broker.sqs.SqsBinding;
 import com.babelqueue.connect.broker.sqs.SqsClients;

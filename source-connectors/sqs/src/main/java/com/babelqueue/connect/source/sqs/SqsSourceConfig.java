@@ -3,7 +3,7 @@ package com.babelqueue.connect.source.sqs;
 import static org.apache.kafka.common.config.ConfigDef.NO_DEFAULT_VALUE;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.ConfigSection;
+import com.babelqueue.connect.broker.definition.ConfigSection;
 import com.babelqueue.connect.broker.sqs.ResolvedQueue;
 import com.babelqueue.connect.broker.sqs.SqsClients;
 import com.babelqueue.connect.broker.sqs.SqsQueue;

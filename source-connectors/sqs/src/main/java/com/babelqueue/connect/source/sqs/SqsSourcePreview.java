@@ -1,7 +1,7 @@
 package com.babelqueue.connect.source.sqs;
 
-import com.babelqueue.connect.broker.Preview;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.questions.Preview;
 import com.babelqueue.connect.broker.sqs.SqsText;
 import com.babelqueue.connect.source.DeliveryBuilder;
 import com.babelqueue.connect.source.SampleMessage;

@@ -2,7 +2,7 @@ package com.babelqueue.connect.source.sqs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.NativeHeader;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.offsets.MessageIdentity;
 import org.junit.jupiter.api.Test;

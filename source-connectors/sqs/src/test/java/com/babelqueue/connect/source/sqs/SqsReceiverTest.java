@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.babelqueue.connect.broker.BrokerException;
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.LogCapture;

@@ -1,6 +1,6 @@
 package com.babelqueue.connect.broker.artemis.internal;
 
-import com.babelqueue.connect.broker.LogContext;
+import com.babelqueue.connect.broker.client.LogContext;
 import jakarta.jms.Session;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

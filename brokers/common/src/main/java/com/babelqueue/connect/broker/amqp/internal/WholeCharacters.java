@@ -1,6 +1,6 @@
 package com.babelqueue.connect.broker.amqp.internal;
 
-import com.babelqueue.connect.broker.Interception;
+import com.babelqueue.connect.broker.client.Interception;
 import com.babelqueue.connect.broker.message.LabeledValue;
 import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;

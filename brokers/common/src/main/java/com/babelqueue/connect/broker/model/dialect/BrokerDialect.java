@@ -1,8 +1,8 @@
 package com.babelqueue.connect.broker.model.dialect;
 
-import com.babelqueue.connect.broker.NativeHeader;
-import com.babelqueue.connect.broker.WireProtocol;
+import com.babelqueue.connect.broker.address.WireProtocol;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Keys;
 import java.util.List;

@@ -12,8 +12,8 @@ import static com.babelqueue.connect.broker.message.MessageProperty.TIMESTAMP;
 import static com.babelqueue.connect.broker.message.MessageProperty.TTL_MS;
 import static com.babelqueue.connect.broker.message.MessageProperty.TYPE;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;

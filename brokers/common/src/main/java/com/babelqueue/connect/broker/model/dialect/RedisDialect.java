@@ -1,6 +1,6 @@
 package com.babelqueue.connect.broker.model.dialect;
 
-import com.babelqueue.connect.broker.WireProtocol;
+import com.babelqueue.connect.broker.address.WireProtocol;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import java.util.List;
 import java.util.Map;

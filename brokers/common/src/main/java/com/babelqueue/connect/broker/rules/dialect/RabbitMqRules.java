@@ -3,7 +3,7 @@ package com.babelqueue.connect.broker.rules.dialect;
 import static com.babelqueue.connect.broker.model.dialect.RabbitMqDialect.BINDINGS_KEY;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.babelqueue.connect.broker.HttpAddress;
+import com.babelqueue.connect.broker.address.HttpAddress;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.survey.QueueFacts;

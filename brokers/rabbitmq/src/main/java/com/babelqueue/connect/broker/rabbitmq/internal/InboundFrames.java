@@ -1,6 +1,6 @@
 package com.babelqueue.connect.broker.rabbitmq.internal;
 
-import com.babelqueue.connect.broker.Interception;
+import com.babelqueue.connect.broker.client.Interception;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.MetricsCollector;

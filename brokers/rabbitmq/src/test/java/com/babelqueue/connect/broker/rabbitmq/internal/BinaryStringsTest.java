@@ -3,10 +3,10 @@ package com.babelqueue.connect.broker.rabbitmq.internal;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.babelqueue.connect.broker.NativeHeader;
 import com.babelqueue.connect.broker.message.MessageHead;
 import com.babelqueue.connect.broker.message.MessageProperties;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqHeaders;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqMetadata;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqProperties;

@@ -10,7 +10,7 @@ import com.azure.messaging.servicebus.implementation.ServiceBusAmqpConnection;
 import com.azure.messaging.servicebus.implementation.ServiceBusReactorAmqpConnection;
 import com.azure.messaging.servicebus.implementation.ServiceBusReceiveLink;
 import com.azure.messaging.servicebus.models.ServiceBusReceiveMode;
-import com.babelqueue.connect.broker.Interception;
+import com.babelqueue.connect.broker.client.Interception;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;

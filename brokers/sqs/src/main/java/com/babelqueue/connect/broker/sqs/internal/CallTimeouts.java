@@ -1,6 +1,6 @@
 package com.babelqueue.connect.broker.sqs.internal;
 
-import com.babelqueue.connect.broker.CallPool;
+import com.babelqueue.connect.broker.client.CallPool;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
