@@ -88,7 +88,7 @@
         <errorprone.main>${errorprone}</errorprone.main>
       </properties>
     </profile>
-    <!-- mvn -Prelease: see conformance/release. -->
+    <!-- mvn -Prelease: see release/README.md. -->
     <profile>
       <id>release</id>
       <properties>

@@ -25,4 +25,4 @@ jobs:
       - name: Check what they hold against the published advisories
         run: |
           go install github.com/google/osv-scanner/v2/cmd/osv-scanner@v2.7.1
-          conformance/sbom/check "$(go env GOPATH)/bin/osv-scanner"
+          release/sbom/check "$(go env GOPATH)/bin/osv-scanner"

@@ -38,7 +38,7 @@ jobs:
         uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: release
-          path: conformance/release/target/release
+          path: release/target/release
           if-no-files-found: error
 
   quickstart:
@@ -146,7 +146,7 @@ jobs:
       - name: Build
         run: JAVA_HOME="$JAVA_HOME_25_X64" mvn -B -ntp -T 2 -DskipTests install
       - name: Make a release and try it
-        run: JAVA_HOME="$JAVA_HOME_25_X64" mvn -B -ntp -Prelease -pl conformance/release verify -Dbabelqueue.oldest.java="${!JDK}"
+        run: JAVA_HOME="$JAVA_HOME_25_X64" mvn -B -ntp -Prelease -pl release verify -Dbabelqueue.oldest.java="${!JDK}"
       - uses: ./.github/actions/logs
         if: always()
         with:

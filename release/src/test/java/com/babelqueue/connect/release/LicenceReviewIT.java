@@ -26,7 +26,7 @@ import tools.jackson.databind.ObjectMapper;
 
 /**
  * Reviews each released jar from its own contents, as a licence scanner would. It shares no code
- * and no list with {@code conformance/sbom}, which writes what is reviewed.
+ * and no list with {@code release/sbom}, which writes what is reviewed.
  */
 class LicenceReviewIT {
   private static final String LICENCES = "META-INF/licences/";
@@ -83,7 +83,7 @@ class LicenceReviewIT {
       }
     }
 
-    assertThat(unlisted).as("packages whose library conformance/sbom does not list").isEmpty();
+    assertThat(unlisted).as("packages whose library release/sbom does not list").isEmpty();
   }
 
   @Test

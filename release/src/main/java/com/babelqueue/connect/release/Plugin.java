@@ -118,7 +118,7 @@ record Plugin(Path root, Path module, Path jar, String title, String version) {
   }
 
   private Path logo() {
-    return root.resolve("conformance/release/assets").resolve(HubManifest.LOGO);
+    return root.resolve("release/assets").resolve(HubManifest.LOGO);
   }
 
   private static String slashed(Path path) {
