@@ -65,7 +65,7 @@ jobs:
         run: ./cli/${{ matrix.launcher }} init source sqs --queue orders
       - name: Show the quickstart's logs
         if: failure()
-        run: Get-Content conformance/quickstart/target/*.log -Tail 200
+        run: Get-Content quickstart/target/*.log -Tail 200
 
   list-suites:
     runs-on: ubuntu-24.04

@@ -53,7 +53,8 @@ record Module(String path, Path directory) {
 
   /** Whether its classes are part of a plugin jar; a parent has none. */
   boolean isShipped() {
-    return !Set.of("conformance", "release").contains(room()) && !mainSources().isEmpty();
+    return !Set.of("conformance", "quickstart", "release").contains(room())
+        && !mainSources().isEmpty();
   }
 
   private String room() {

@@ -78,7 +78,8 @@ final class Modules {
         String name = nodes.item(i).getTextContent().strip();
         names.add(name);
         moduleNames(pom.resolveSibling(name).resolve("pom.xml"))
-            .forEach(nested -> names.add(name + "/" + nested));
+            .forEach(nested ->
+                names.add(Path.of(name, nested).normalize().toString().replace('\\', '/')));
       }
       return names;
     } catch (IOException | SAXException | ParserConfigurationException e) {

@@ -46,11 +46,9 @@ class BuildOrderTest {
    */
   @Test
   void modulesOfTheReleaseNeedTestModulesOnlyInAProfile() {
+    List<Path> forTests = modulesBelow(ROOT.resolve("conformance")).toList();
     Predicate<String> released =
-        name ->
-            !modules.get(name).startsWith(ROOT.resolve("conformance"))
-                || name.endsWith("-connectors")
-                || name.endsWith("-release");
+        name -> !forTests.contains(modules.get(name)) || name.endsWith("-connectors");
 
     assertThat(modules.keySet())
         .filteredOn(released)
@@ -70,7 +68,7 @@ class BuildOrderTest {
     return MODULE
         .matcher(text(folder.resolve("pom.xml")))
         .results()
-        .map(found -> folder.resolve(found.group(1)))
+        .map(found -> folder.resolve(found.group(1)).normalize())
         .flatMap(module -> Stream.concat(Stream.of(module), modulesBelow(module)));
   }
 

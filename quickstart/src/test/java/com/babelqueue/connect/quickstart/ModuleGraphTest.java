@@ -17,7 +17,7 @@ class ModuleGraphTest {
   @EnumSource
   void onlyWhatTheDemonstrationNeedsIsBuilt(Scenario scenario) {
     List<String> wanted = new ArrayList<>(scenario.connectors("rabbitmq"));
-    wanted.addAll(List.of("conformance/brokers/rabbitmq", "conformance/quickstart"));
+    wanted.addAll(List.of("conformance/brokers/rabbitmq", "quickstart"));
 
     Collection<String> modules = graph.withDependencies(wanted);
 

@@ -37,11 +37,12 @@ final class ModuleGraph {
   private void addModules(Path root, Element aggregator, String prefix) {
     NodeList modules = aggregator.getElementsByTagName("module");
     for (int i = 0; i < modules.getLength(); i++) {
-      String folder = prefix + modules.item(i).getTextContent().strip();
+      Path path = Path.of(prefix, modules.item(i).getTextContent().strip());
+      String folder = path.normalize().toString().replace('\\', '/');
       Element pom = read(root.resolve(folder));
       poms.put(folder, pom);
       folders.put(text(pom, "artifactId"), folder);
-      addModules(root, pom, folder + "/");
+      addModules(root, pom, folder);
     }
   }
 

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * anything else is, so neither this class nor what it uses may need a library.
  */
 public final class Launcher {
-  private static final String DEMONSTRATION = "conformance/quickstart";
+  private static final String DEMONSTRATION = "quickstart";
 
   private final QuickstartSettings settings;
   private final Screen screen;
