@@ -13,8 +13,8 @@ extra:
     CHANGELOG.md: changelog.md
     SECURITY.md: security.md
     CONTRIBUTING.md: development/contributing.md
-    conformance/benchmarks/README.md: benchmarks/method.md
-    conformance/benchmarks/docs/benchmarks.md: benchmarks/results.md
+    benchmarks/README.md: benchmarks/method.md
+    benchmarks/docs/benchmarks.md: benchmarks/results.md
 
 theme:
   name: material

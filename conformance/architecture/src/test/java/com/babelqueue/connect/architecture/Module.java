@@ -53,7 +53,7 @@ record Module(String path, Path directory) {
 
   /** Whether its classes are part of a plugin jar; a parent has none. */
   boolean isShipped() {
-    return !Set.of("conformance", "quickstart", "release").contains(room())
+    return !Set.of("benchmarks", "conformance", "quickstart", "release").contains(room())
         && !mainSources().isEmpty();
   }
 

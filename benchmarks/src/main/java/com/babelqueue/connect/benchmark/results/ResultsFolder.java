@@ -26,7 +26,7 @@ public final class ResultsFolder {
           .build();
 
   private static final String COMMAND =
-      "mvn -Pbenchmarks -DskipTests -pl conformance/benchmarks -am verify -Dbenchmarks=";
+      "mvn -Pbenchmarks -DskipTests -pl benchmarks -am verify -Dbenchmarks=";
 
   private final Path folder;
 

@@ -13,7 +13,7 @@ public enum Question {
       Rate and CPU are for draining a backlog. CPU is the whole worker's: 10 µs a message is one core at
       100,000 a second. Latency is from a producer's send to a consumer's receipt, through the broker and Kafka, at 1,000 messages a second
       (SQS: 100). Heap is what the whole worker holds under the backlog after a full collection;
-      [reserve more](../../../docs/tuning.md#memory). SQS and Service Bus are reached over TLS, as the real services are.
+      [reserve more](../../docs/tuning.md#memory). SQS and Service Bus are reached over TLS, as the real services are.
       """,
       column("Messages a second", "value"),
       column("CPU a message, µs", Question.CPU),
@@ -69,7 +69,7 @@ public enum Question {
   AVRO(
       "Avro",
       """
-      A source parses each body and writes [Avro](../../../docs/avro.md), and a sink turns that into JSON, against `ByteArrayConverter`.
+      A source parses each body and writes [Avro](../../docs/avro.md), and a sink turns that into JSON, against `ByteArrayConverter`.
       The converter is Apicurio's, which takes [more of that CPU than we do](../README.md#avro).
       """,
       Question.rateAndCpu()),
@@ -77,7 +77,7 @@ public enum Question {
       "A source and a distant Kafka",
       """
       Messages a second into one partition of a default topic, by the round trip to Kafka: with the example's settings, and with
-      [those that `init` writes](../../../docs/tuning.md#a-distant-kafka), in some rows with one of them changed.
+      [those that `init` writes](../../docs/tuning.md#a-distant-kafka), in some rows with one of them changed.
       [The packets are delayed](../README.md#distance), as on a real link. The socket buffers of Kafka's broker have their default size, or are `-1`.
       The worker has run for only a minute or two. With `-1`, a new task needs [some seconds](../README.md#parts) to reach these rates.
       """,
@@ -86,7 +86,7 @@ public enum Question {
       "A sink and a distant Kafka",
       """
       The same for a sink that reads one partition, to which `init` gives a growing socket buffer and
-      [a fetch of 8 MiB](../../../docs/tuning.md#a-larger-fetch-for-sinks).
+      [a fetch of 8 MiB](../../docs/tuning.md#a-larger-fetch-for-sinks).
       """,
       Question.exampleAndInit()),
   BROKER_DISTANCE(
@@ -109,7 +109,7 @@ public enum Question {
   STEADY_EXACTLY_ONCE(
       "Exactly-once at a steady rate",
       """
-      A source with [exactly-once](../../../docs/exactly-once.md#cost-and-operation). Latency is until a `read_committed` consumer has the
+      A source with [exactly-once](../../docs/exactly-once.md#cost-and-operation). Latency is until a `read_committed` consumer has the
       record. The worker is new, so its CPU says little: measure that with [a long warm-up](../README.md#parts).
       """,
       column("Messages", "condition"),

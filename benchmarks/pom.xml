@@ -7,7 +7,7 @@
     <groupId>com.babelqueue</groupId>
     <artifactId>babelqueue-connect-build-parent</artifactId>
     <version>${revision}</version>
-    <relativePath>../../build-parent/pom.xml</relativePath>
+    <relativePath>../build-parent/pom.xml</relativePath>
   </parent>
   <artifactId>babelqueue-connect-benchmarks</artifactId>
   <name>BabelQueue Connect: benchmarks</name>

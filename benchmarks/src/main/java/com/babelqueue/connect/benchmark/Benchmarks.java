@@ -163,7 +163,7 @@ public final class Benchmarks {
     Path built = root.resolve("conformance/brokers").resolve(broker).resolve("target");
     return String.join(
         File.pathSeparator,
-        root.resolve("conformance/benchmarks/target/classes").toString(),
+        root.resolve("benchmarks/target/classes").toString(),
         // PluginVersion names the release of a result.
         root.resolve("core/target/classes").toString(),
         built.resolve("classes").toString(),

@@ -17,7 +17,7 @@ public final class PacketDelay {
     return delays.isEmpty()
         ? List.of()
         : List.of(
-            root.resolve("conformance/benchmarks/delay-packets").toAbsolutePath().toString(),
+            root.resolve("benchmarks/delay-packets").toAbsolutePath().toString(),
             delays.stream().map(String::valueOf).collect(Collectors.joining(",")));
   }
 
