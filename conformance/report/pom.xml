@@ -175,6 +175,32 @@
         </dependency>
         <dependency>
           <groupId>com.babelqueue</groupId>
+          <artifactId>babelqueue-connect-command-line</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>provided</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>com.babelqueue</groupId>
+          <artifactId>babelqueue-connect-manual</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>provided</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>com.babelqueue</groupId>
           <artifactId>babelqueue-connect-compatibility</artifactId>
           <version>${project.version}</version>
           <type>pom</type>

@@ -1,9 +1,12 @@
 package com.babelqueue.connect.interop;
 
-import static com.babelqueue.connect.interop.InteropCluster.LIMIT;
+import static com.babelqueue.connect.allbrokers.BridgeCluster.LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.allbrokers.BridgeCluster;
+import com.babelqueue.connect.allbrokers.BrokerAccess;
+import com.babelqueue.connect.allbrokers.BrokerKind;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.testbroker.artemis.ArtemisTestBroker;
@@ -46,7 +49,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * What a consumer with another client than ours gets through the bridge is what it gets without it,
  * but for the differences that docs/messages.md lists.
  */
-@ExtendWith(InteropCluster.Shared.class)
+@ExtendWith(BridgeCluster.Shared.class)
 @SystemTest
 class AmqpConsumersIT {
   private static final String TEXT = "naïve ☕";
@@ -77,10 +80,10 @@ class AmqpConsumersIT {
   /** What the brokers add to a message that they convert from AMQP. */
   private static final String CONVERSION_NOTES = "JMS_AMQP_.*|NATIVE_MESSAGE_ID";
 
-  private final InteropCluster cluster;
+  private final BridgeCluster cluster;
   private final List<String> started = new ArrayList<>();
 
-  AmqpConsumersIT(InteropCluster cluster) {
+  AmqpConsumersIT(BridgeCluster cluster) {
     this.cluster = cluster;
   }
 

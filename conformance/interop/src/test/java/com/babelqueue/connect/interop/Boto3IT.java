@@ -2,19 +2,22 @@ package com.babelqueue.connect.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.allbrokers.BridgeCluster;
+import com.babelqueue.connect.allbrokers.BrokerAccess;
+import com.babelqueue.connect.allbrokers.BrokerKind;
 import com.babelqueue.connect.contract.SystemTest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A boto3 consumer gets the same from a boto3 producer with and without the bridge. */
-@ExtendWith(InteropCluster.Shared.class)
+@ExtendWith(BridgeCluster.Shared.class)
 @SystemTest
 class Boto3IT {
   private static final String PEER = "python/boto3_peer.py";
 
   @Test
-  void theConsumerCannotTell(InteropCluster cluster) {
+  void theConsumerCannotTell(BridgeCluster cluster) {
     Python.require();
     BrokerAccess sqs = cluster.broker(BrokerKind.SQS);
     List.of("boto-direct.fifo", "boto-in.fifo", "boto-out.fifo").forEach(sqs::createQueue);

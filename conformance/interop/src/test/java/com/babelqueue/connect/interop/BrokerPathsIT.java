@@ -2,8 +2,12 @@ package com.babelqueue.connect.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.allbrokers.BridgeCluster;
+import com.babelqueue.connect.allbrokers.BrokerAccess;
+import com.babelqueue.connect.allbrokers.BrokerKind;
 import com.babelqueue.connect.contract.SystemTest;
 import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -12,16 +16,23 @@ import org.junit.jupiter.params.provider.EnumSource;
  * An SDK at both ends of a connector: what was produced on one side is what a handler sees on the
  * other.
  */
-@ExtendWith(InteropCluster.Shared.class)
+@ExtendWith(BridgeCluster.Shared.class)
 @SystemTest
 class BrokerPathsIT {
   private static final String TRACE = "6f1c2a52-9f0e-4d27-8a51-00000000000";
 
-  private final InteropCluster cluster;
+  private final BridgeCluster cluster;
   private final Sdk python = Sdk.python();
 
-  BrokerPathsIT(InteropCluster cluster) {
+  BrokerPathsIT(BridgeCluster cluster) {
     this.cluster = cluster;
+  }
+
+  @BeforeAll
+  static void printVersions() {
+    if (Installation.has("python")) {
+      System.out.println("[interop] Python SDK: " + Sdk.python().versions());
+    }
   }
 
   /** Contract CON-4: attempts as far as the broker and its workers have counted them. */

@@ -1,10 +1,12 @@
 package com.babelqueue.connect.interop;
 
-import static com.babelqueue.connect.interop.InteropCluster.LIMIT;
+import static com.babelqueue.connect.allbrokers.BridgeCluster.LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.babelqueue.connect.allbrokers.BridgeCluster;
+import com.babelqueue.connect.allbrokers.BrokerKind;
 import com.babelqueue.connect.contract.OrdinaryMessages;
 import com.babelqueue.connect.contract.RoundTripContract;
 import com.babelqueue.connect.contract.SystemTest;
@@ -30,7 +32,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Seeded ordinary messages go from each broker through Kafka to two others, with plain clients at
  * both ends. Each neutral property arrives in the broker's field, or else as its documented header.
  */
-@ExtendWith(InteropCluster.Shared.class)
+@ExtendWith(BridgeCluster.Shared.class)
 @SystemTest
 class CrossBrokerIT {
   private static final int MESSAGES = 20;
@@ -54,12 +56,12 @@ class CrossBrokerIT {
           "persistent",
           "group");
 
-  private final InteropCluster cluster;
+  private final BridgeCluster cluster;
   private final long seed =
       Long.getLong(RoundTripContract.SEED_PROPERTY, System.currentTimeMillis());
   private final Random random = new Random(seed);
 
-  CrossBrokerIT(InteropCluster cluster) {
+  CrossBrokerIT(BridgeCluster cluster) {
     this.cluster = cluster;
   }
 

@@ -2,22 +2,25 @@ package com.babelqueue.connect.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.allbrokers.BridgeCluster;
+import com.babelqueue.connect.allbrokers.BrokerAccess;
+import com.babelqueue.connect.allbrokers.BrokerKind;
 import com.babelqueue.connect.contract.SystemTest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The Go SDK on Kafka, with the Python SDK behind the connectors. */
-@ExtendWith(InteropCluster.Shared.class)
+@ExtendWith(BridgeCluster.Shared.class)
 @SystemTest
 class GoIT {
   private static final String TRACE = "c5d0a1b2-3f44-4e1e-9b77-00000000000";
 
-  private final InteropCluster cluster;
+  private final BridgeCluster cluster;
   private final Sdk go = Sdk.go();
   private final Sdk python = Sdk.python();
 
-  GoIT(InteropCluster cluster) {
+  GoIT(BridgeCluster cluster) {
     this.cluster = cluster;
   }
 

@@ -2,6 +2,7 @@ package com.babelqueue.connect.interop;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.babelqueue.connect.allbrokers.BridgeCluster;
 import com.babelqueue.connect.harness.KafkaServer;
 import com.babelqueue.connect.harness.TopicWriter;
 import java.util.ArrayList;
@@ -90,7 +91,7 @@ enum KafkaClient {
     List<String> command = new ArrayList<>(program());
     command.addAll(List.of(argument(this), kafka.bootstrapServers(), argument(isolation)));
     command.addAll(topics);
-    return PeerProcess.run(command, Map.of(), "", InteropCluster.LIMIT).stream()
+    return PeerProcess.run(command, Map.of(), "", BridgeCluster.LIMIT).stream()
         .map(Read::parse)
         .toList();
   }

@@ -1,10 +1,13 @@
 package com.babelqueue.connect.interop;
 
-import static com.babelqueue.connect.interop.InteropCluster.LIMIT;
+import static com.babelqueue.connect.allbrokers.BridgeCluster.LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.babelqueue.connect.allbrokers.BridgeCluster;
+import com.babelqueue.connect.allbrokers.BrokerAccess;
+import com.babelqueue.connect.allbrokers.BrokerKind;
 import com.babelqueue.connect.contract.Envelopes;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.ConnectWorker;
@@ -30,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Other people's Kafka clients read what the connectors write, as Java's client does. */
-@ExtendWith(InteropCluster.Shared.class)
+@ExtendWith(BridgeCluster.Shared.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SystemTest
 class KafkaClientsIT {
@@ -55,7 +58,7 @@ class KafkaClientsIT {
       """
           .formatted("Köln ".repeat(TOPIC_BYTES / 2));
 
-  private final InteropCluster cluster;
+  private final BridgeCluster cluster;
   private final KafkaServer kafka;
 
   /** The records of each topic, as Java's client reads them. */
@@ -65,7 +68,7 @@ class KafkaClientsIT {
   private List<Read> committed;
   private List<Read> withAborted;
 
-  KafkaClientsIT(InteropCluster cluster) {
+  KafkaClientsIT(BridgeCluster cluster) {
     this.cluster = cluster;
     this.kafka = cluster.kafka();
   }

@@ -1,10 +1,12 @@
 package com.babelqueue.connect.interop;
 
-import static com.babelqueue.connect.interop.InteropCluster.LIMIT;
+import static com.babelqueue.connect.allbrokers.BridgeCluster.LIMIT;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.allbrokers.BridgeCluster;
+import com.babelqueue.connect.allbrokers.BrokerKind;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.NativeMessage;
@@ -29,13 +31,13 @@ import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Protocol.Command;
 
 /** Queue, Kafka and queue for the forms of message that only one broker has. */
-@ExtendWith(InteropCluster.Shared.class)
+@ExtendWith(BridgeCluster.Shared.class)
 @SystemTest
 class OwnFormsIT {
-  private final InteropCluster cluster;
+  private final BridgeCluster cluster;
   private final List<String> started = new ArrayList<>();
 
-  OwnFormsIT(InteropCluster cluster) {
+  OwnFormsIT(BridgeCluster cluster) {
     this.cluster = cluster;
   }
 

@@ -1,8 +1,9 @@
 package com.babelqueue.connect.interop;
 
-import static com.babelqueue.connect.interop.InteropCluster.LIMIT;
+import static com.babelqueue.connect.allbrokers.BridgeCluster.LIMIT;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.babelqueue.connect.allbrokers.Commands;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ChildProcess;
 import com.babelqueue.connect.harness.FreePorts;

@@ -1,10 +1,13 @@
 package com.babelqueue.connect.interop;
 
-import static com.babelqueue.connect.interop.InteropCluster.LIMIT;
+import static com.babelqueue.connect.allbrokers.BridgeCluster.LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.allbrokers.BridgeCluster;
+import com.babelqueue.connect.allbrokers.BrokerAccess;
+import com.babelqueue.connect.allbrokers.BrokerKind;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.testbroker.pulsar.PulsarTestBroker;
@@ -30,7 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Consumers with schemas of their own read through the bridge what producers wrote. One pair of
  * connectors copies each topic {@code typed-NAME} to {@code typed-NAME-copy}.
  */
-@ExtendWith(InteropCluster.Shared.class)
+@ExtendWith(BridgeCluster.Shared.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SystemTest
 class PulsarSchemasIT {
@@ -48,11 +51,11 @@ class PulsarSchemasIT {
       avro("{\"name\":\"qty\",\"type\":\"int\",\"default\":0},");
   private static final Schema<Order> WITHOUT_QTY = avro("");
 
-  private final InteropCluster cluster;
+  private final BridgeCluster cluster;
   private final BrokerAccess access;
   private final PulsarTestBroker pulsar;
 
-  PulsarSchemasIT(InteropCluster cluster) {
+  PulsarSchemasIT(BridgeCluster cluster) {
     this.cluster = cluster;
     this.access = cluster.broker(BrokerKind.PULSAR);
     this.pulsar = (PulsarTestBroker) access.client();

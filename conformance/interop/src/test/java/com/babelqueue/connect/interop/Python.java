@@ -1,5 +1,7 @@
 package com.babelqueue.connect.interop;
 
+import com.babelqueue.connect.allbrokers.Address;
+import com.babelqueue.connect.allbrokers.BridgeCluster;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +38,6 @@ final class Python {
     variables.put("PYTHONUTF8", "1");
     // Otherwise boto3 asks the instance metadata service for what it lacks.
     variables.put("AWS_EC2_METADATA_DISABLED", "true");
-    return PeerProcess.run(command, variables, "", InteropCluster.LIMIT);
+    return PeerProcess.run(command, variables, "", BridgeCluster.LIMIT);
   }
 }

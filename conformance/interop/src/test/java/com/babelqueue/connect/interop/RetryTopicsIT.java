@@ -3,6 +3,10 @@ package com.babelqueue.connect.interop;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.allbrokers.Address;
+import com.babelqueue.connect.allbrokers.BridgeCluster;
+import com.babelqueue.connect.allbrokers.BrokerAccess;
+import com.babelqueue.connect.allbrokers.BrokerKind;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.RecordText;
 import com.babelqueue.connect.harness.TopicWriter;
@@ -15,7 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Retry topics between the SDK and the connectors: each parks what the other brings back (REI-2 to
  * REI-9).
  */
-@ExtendWith(InteropCluster.Shared.class)
+@ExtendWith(BridgeCluster.Shared.class)
 @SystemTest
 class RetryTopicsIT {
   private static final String TRACE = "7a0d5d6e-41c5-4c2f-9a35-00000000000";
@@ -23,10 +27,10 @@ class RetryTopicsIT {
   private static final String SDK_TIERS = "200,400";
   private static final byte[] KEY = "customer ü".getBytes(UTF_8);
 
-  private final InteropCluster cluster;
+  private final BridgeCluster cluster;
   private final Sdk python = Sdk.python();
 
-  RetryTopicsIT(InteropCluster cluster) {
+  RetryTopicsIT(BridgeCluster cluster) {
     this.cluster = cluster;
   }
 

@@ -1,9 +1,10 @@
 package com.babelqueue.connect.interop;
 
-import static com.babelqueue.connect.interop.InteropCluster.LIMIT;
+import static com.babelqueue.connect.allbrokers.BridgeCluster.LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.allbrokers.BridgeCluster;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.ConnectRest;
 import com.babelqueue.connect.harness.ConnectWorker;
@@ -37,7 +38,7 @@ final class Site implements AutoCloseable {
             .withStockDefaults()
             .withLongSession()
             .withProperty("offset.flush.interval.ms", "1000")
-            .withPlugin(InteropCluster.plugins())
+            .withPlugin(BridgeCluster.plugins())
             .withPlugin(
                 Path.of(Installation.file("target/pipelines/debezium-connector-postgres")),
                 Path.of(Installation.file("target/pipelines/mirror")));

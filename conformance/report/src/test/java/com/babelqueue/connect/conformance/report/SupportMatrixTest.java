@@ -42,7 +42,7 @@ class SupportMatrixTest {
   }
 
   private static String field(String server) throws IOException {
-    return version("conformance/interop/install-field", server + "=");
+    return version("conformance/command-line/install-field", server + "=");
   }
 
   private static String pom(String server) throws IOException {
