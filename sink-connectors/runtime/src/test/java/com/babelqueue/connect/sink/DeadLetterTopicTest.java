@@ -4,6 +4,7 @@ import static com.babelqueue.connect.sink.Records.ORDERS_0;
 import static com.babelqueue.connect.sink.ScriptedKafka.header;
 import static com.babelqueue.connect.sink.ScriptedKafka.headers;
 import static com.babelqueue.connect.sink.ScriptedKafka.text;
+import static com.babelqueue.connect.sink.TestSinkConfig.envelopesOnly;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -205,7 +206,7 @@ class DeadLetterTopicTest {
   @Test
   void aRecordOfADeadLetterTopicDoesNotGoBackThere() {
     TopicPartition dead = new TopicPartition("orders.dlq", 0);
-    SinkWalk walk = SinkWalk.writingTo(kafka).open(dead);
+    SinkWalk walk = SinkWalk.writingTo(kafka, envelopesOnly()).open(dead);
 
     walk.put(List.of(Records.raw(dead, 0, "no json", "bq-original-topic", "orders")));
 
@@ -215,7 +216,8 @@ class DeadLetterTopicTest {
   @Test
   void aDeadLetterTopicThatIsTheConsumedOneFailsTheTask() {
     SinkWalk walk =
-        SinkWalk.writingTo(kafka, SinkConfig.DEAD_LETTER_TOPIC.key(), "orders").open(ORDERS_0);
+        SinkWalk.writingTo(kafka, envelopesOnly(SinkConfig.DEAD_LETTER_TOPIC.key(), "orders"))
+            .open(ORDERS_0);
 
     assertThatThrownBy(() -> walk.putAndCallAgain(List.of(record(null, utf8("no json")))))
         .isInstanceOf(ConnectException.class)
@@ -227,7 +229,7 @@ class DeadLetterTopicTest {
 
   @Test
   void whatAConverterMadeUnrecognizableFailsTheTaskAndNamesTheConverter() {
-    SinkWalk walk = SinkWalk.writingTo(kafka).open(ORDERS_0);
+    SinkWalk walk = SinkWalk.writingTo(kafka, envelopesOnly()).open(ORDERS_0);
 
     assertThatThrownBy(() -> walk.putAndCallAgain(List.of(Records.raw(ORDERS_0, 0, 42))))
         .hasMessageContaining("offset 0")
@@ -237,7 +239,7 @@ class DeadLetterTopicTest {
 
   @Test
   void lettersAndGateRefusalsAreCountedPerTopic() {
-    SinkWalk walk = SinkWalk.writingTo(kafka).open(ORDERS_0);
+    SinkWalk walk = SinkWalk.writingTo(kafka, envelopesOnly()).open(ORDERS_0);
 
     walk.put(
         List.of(
@@ -251,7 +253,7 @@ class DeadLetterTopicTest {
   }
 
   private ProducerRecord<byte[], byte[]> reject(SinkRecord record, String... settings) {
-    SinkWalk walk = SinkWalk.writingTo(kafka, settings).open(ORDERS_0);
+    SinkWalk walk = SinkWalk.writingTo(kafka, envelopesOnly(settings)).open(ORDERS_0);
     walk.sender.script("a", send -> send.rejected("too_large", "300 KiB"));
     walk.put(List.of(record));
     assertThat(walk.committable(ORDERS_0)).isEqualTo(1);
@@ -261,7 +263,8 @@ class DeadLetterTopicTest {
   private ProducerRecord<byte[], byte[]> deadLetter(SinkRecord record, String... settings) {
     List<String> all = new ArrayList<>(List.of(SinkConfig.NULL_VALUES.key(), "dead-letter"));
     all.addAll(List.of(settings));
-    SinkWalk walk = SinkWalk.writingTo(kafka, all.toArray(new String[0])).open(ORDERS_0);
+    SinkWalk walk =
+        SinkWalk.writingTo(kafka, envelopesOnly(all.toArray(new String[0]))).open(ORDERS_0);
     walk.put(List.of(record));
     assertThat(walk.committable(ORDERS_0)).isEqualTo(8);
     return kafka.only();

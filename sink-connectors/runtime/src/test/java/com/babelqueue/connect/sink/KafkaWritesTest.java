@@ -3,6 +3,7 @@ package com.babelqueue.connect.sink;
 import static com.babelqueue.connect.sink.Records.INVOICES_0;
 import static com.babelqueue.connect.sink.Records.ORDERS_0;
 import static com.babelqueue.connect.sink.Records.ORDERS_1;
+import static com.babelqueue.connect.sink.TestSinkConfig.envelopesOnly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -29,7 +30,7 @@ class KafkaWritesTest {
 
   private final ScriptedKafka kafka = new ScriptedKafka();
   private final SinkWalk walk =
-      SinkWalk.writingTo(kafka, SinkConfig.RETRY_TIERS.key(), "5s")
+      SinkWalk.writingTo(kafka, envelopesOnly(SinkConfig.RETRY_TIERS.key(), "5s"))
           .open(ORDERS_0, ORDERS_1, INVOICES_0);
 
   @Test
@@ -170,7 +171,8 @@ class KafkaWritesTest {
   @Test
   void whatKafkaRefusesForAMomentIsWrittenAllTheSame() {
     SinkWalk patient =
-        SinkWalk.writingTo(kafka, ConnectionKeys.FATAL_AFTER.key(), "300000").open(ORDERS_0);
+        SinkWalk.writingTo(kafka, envelopesOnly(ConnectionKeys.FATAL_AFTER.key(), "300000"))
+            .open(ORDERS_0);
     kafka.mute = true;
     patient.put(List.of(poison(ORDERS_0, 0)));
     kafka.fail(BrokerException.misconfigured("kafka.client.*", "not allowed", null));
@@ -234,7 +236,8 @@ class KafkaWritesTest {
   @Test
   void readingPausesWhileTooMuchWaitsForKafka() {
     SinkWalk small =
-        SinkWalk.writingTo(kafka, SinkConfig.MAX_IN_FLIGHT_MESSAGES.key(), "2").open(ORDERS_0);
+        SinkWalk.writingTo(kafka, envelopesOnly(SinkConfig.MAX_IN_FLIGHT_MESSAGES.key(), "2"))
+            .open(ORDERS_0);
     kafka.refused = record -> true;
     small.put(List.of(poison(ORDERS_0, 0), poison(ORDERS_0, 1)));
     assertThat(small.context.paused).containsExactly(ORDERS_0);
@@ -251,7 +254,8 @@ class KafkaWritesTest {
   @Test
   void readingPausesForBytesToo() {
     SinkWalk small =
-        SinkWalk.writingTo(kafka, SinkConfig.MAX_IN_FLIGHT_BYTES.key(), "1024").open(ORDERS_0);
+        SinkWalk.writingTo(kafka, envelopesOnly(SinkConfig.MAX_IN_FLIGHT_BYTES.key(), "1024"))
+            .open(ORDERS_0);
     kafka.mute = true;
     small.put(List.of(Records.raw(ORDERS_0, 0, "x".repeat(1024))));
     assertThat(small.context.paused).containsExactly(ORDERS_0);

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.sink;
 
 import static com.babelqueue.connect.sink.Records.ORDERS_0;
+import static com.babelqueue.connect.sink.TestSinkConfig.envelopesOnly;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -47,7 +48,7 @@ class LostDeadLettersTest {
                   reasons.add(error.getMessage());
                   return reasons.size() == 1 ? done() : new CompletableFuture<>();
                 },
-                KEPT)
+                envelopesOnly(KEPT))
             .open(ORDERS_0);
 
     walk.put(poison());
@@ -58,7 +59,8 @@ class LostDeadLettersTest {
 
   @Test
   void aReportThatIsDoneAtOnceAgainFailsTheTaskAndNamesTheRecord() {
-    SinkWalk walk = SinkWalk.reportingTo((record, error) -> done(), KEPT).open(ORDERS_0);
+    SinkWalk walk =
+        SinkWalk.reportingTo((record, error) -> done(), envelopesOnly(KEPT)).open(ORDERS_0);
 
     assertThatThrownBy(() -> walk.putAndCallAgain(poison()))
         .isInstanceOf(ConnectException.class)
@@ -82,7 +84,7 @@ class LostDeadLettersTest {
                     }
                     return done();
                   },
-                  KEPT)
+                  envelopesOnly(KEPT))
               .open(ORDERS_0);
 
       walk.put(poison());
@@ -102,12 +104,13 @@ class LostDeadLettersTest {
                   letters.add(((InternalSinkRecord) record).context().original());
                   return letters.size() == 1 ? done() : new CompletableFuture<>();
                 },
-                "errors.tolerance",
-                "all",
-                "errors.deadletterqueue.topic.name",
-                "lost",
-                "key.converter",
-                "org.apache.kafka.connect." + converter)
+                envelopesOnly(
+                    "errors.tolerance",
+                    "all",
+                    "errors.deadletterqueue.topic.name",
+                    "lost",
+                    "key.converter",
+                    "org.apache.kafka.connect." + converter))
             .open(ORDERS_0);
     long old = SinkWalk.CLOCK.millis() - Duration.ofDays(30).toMillis();
     ConsumerRecord<byte[], byte[]> consumed =
@@ -147,7 +150,8 @@ class LostDeadLettersTest {
   void warnsOnceIfTheWorkerHidesTheConsumedRecord(boolean kept, int warnings) {
     SinkWalk walk =
         SinkWalk.reportingTo(
-                (record, error) -> new CompletableFuture<>(), kept ? KEPT : new String[0])
+                (record, error) -> new CompletableFuture<>(),
+                envelopesOnly(kept ? KEPT : new String[0]))
             .open(ORDERS_0);
 
     try (LogCapture log = LogCapture.of("dead letters can be lost")) {
@@ -159,7 +163,7 @@ class LostDeadLettersTest {
 
   @Test
   void whereFaultyRecordsAreOnlyLoggedDoneIsDone() {
-    SinkWalk walk = SinkWalk.reportingTo((record, error) -> done()).open(ORDERS_0);
+    SinkWalk walk = SinkWalk.reportingTo((record, error) -> done(), envelopesOnly()).open(ORDERS_0);
 
     walk.put(poison());
 

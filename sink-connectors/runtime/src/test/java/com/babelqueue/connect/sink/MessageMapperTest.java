@@ -1,6 +1,7 @@
 package com.babelqueue.connect.sink;
 
 import static com.babelqueue.connect.sink.Records.ORDERS_0;
+import static com.babelqueue.connect.sink.TestSinkConfig.envelopesOnly;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -352,7 +353,7 @@ class MessageMapperTest {
   }
 
   private MessageMappingResult map(SinkRecord record, String... settings) {
-    SinkConfig config = new TestSinkConfig(TestSinkConfig.settings(settings));
+    SinkConfig config = new TestSinkConfig(TestSinkConfig.settings(envelopesOnly(settings)));
     return new MessageMapper(config, metrics).map(record, RecordOrigin.of(record));
   }
 

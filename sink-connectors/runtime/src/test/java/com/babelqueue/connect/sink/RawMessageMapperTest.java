@@ -1,6 +1,7 @@
 package com.babelqueue.connect.sink;
 
 import static com.babelqueue.connect.sink.Records.ORDERS_0;
+import static com.babelqueue.connect.sink.TestSinkConfig.envelopesOnly;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -566,7 +567,8 @@ class RawMessageMapperTest {
   private static MessageMappingResult map(SinkRecord record, String... settings) {
     MessageMapper mapper =
         new MessageMapper(
-            new TestSinkConfig(TestSinkConfig.settings(settings)), new SinkMetrics(() -> 0));
+            new TestSinkConfig(TestSinkConfig.settings(envelopesOnly(settings))),
+            new SinkMetrics(() -> 0));
     return mapper.map(mapper.styled(record), RecordOrigin.of(record));
   }
 

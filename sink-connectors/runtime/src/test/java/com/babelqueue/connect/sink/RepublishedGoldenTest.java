@@ -1,5 +1,6 @@
 package com.babelqueue.connect.sink;
 
+import static com.babelqueue.connect.sink.TestSinkConfig.envelopesOnly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.contract.GoldenFile;
@@ -81,7 +82,7 @@ class RepublishedGoldenTest {
   /** SQS and Service Bus know a record by it. The text that names the record is part of it. */
   @Test
   void deduplicationIdOfARawBodyIsUnchanged() {
-    SinkWalk walk = SinkWalk.over("poison.policy", "forward").open(Records.ORDERS_0);
+    SinkWalk walk = SinkWalk.over(envelopesOnly("poison.policy", "forward")).open(Records.ORDERS_0);
     List<String> ids = new ArrayList<>();
     walk.sender.reaction = send -> ids.add(send.message().deduplicationId());
 

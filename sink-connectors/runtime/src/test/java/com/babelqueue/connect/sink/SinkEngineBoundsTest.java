@@ -3,6 +3,7 @@ package com.babelqueue.connect.sink;
 import static com.babelqueue.connect.sink.Records.INVOICES_0;
 import static com.babelqueue.connect.sink.Records.ORDERS_0;
 import static com.babelqueue.connect.sink.Records.ORDERS_1;
+import static com.babelqueue.connect.sink.TestSinkConfig.envelopesOnly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.retry.Reconnector;
@@ -103,7 +104,8 @@ class SinkEngineBoundsTest {
   @ParameterizedTest
   @CsvSource({"false, false, 22", "false, true, 11", "true, false, 32"})
   void allThatATaskHoldsOfLargeMessagesIsWithinTheBound(boolean refuses, boolean text, int held) {
-    SinkWalk walk = SinkWalk.over(SinkConfig.POISON_POLICY.key(), "forward").open(ORDERS_0);
+    SinkWalk walk =
+        SinkWalk.over(envelopesOnly(SinkConfig.POISON_POLICY.key(), "forward")).open(ORDERS_0);
     walk.sender.reaction = refuses ? send -> send.retry("busy") : send -> {};
     String mib = "x".repeat(1 << 20);
 
@@ -121,10 +123,11 @@ class SinkEngineBoundsTest {
   void aMessageLargerThanTheBoundTravelsAlone() {
     SinkWalk walk =
         SinkWalk.over(
-                SinkConfig.MAX_IN_FLIGHT_BYTES.key(),
-                "1024",
-                SinkConfig.POISON_POLICY.key(),
-                "forward")
+                envelopesOnly(
+                    SinkConfig.MAX_IN_FLIGHT_BYTES.key(),
+                    "1024",
+                    SinkConfig.POISON_POLICY.key(),
+                    "forward"))
             .open(ORDERS_0);
     walk.sender.mute = true;
     String large = "x".repeat(5000);
@@ -147,10 +150,11 @@ class SinkEngineBoundsTest {
   void smallMessagesDoNotOvertakeALargeOneThatWaitsForRoom() {
     SinkWalk walk =
         SinkWalk.over(
-                SinkConfig.MAX_IN_FLIGHT_BYTES.key(),
-                "1024",
-                SinkConfig.POISON_POLICY.key(),
-                "forward")
+                envelopesOnly(
+                    SinkConfig.MAX_IN_FLIGHT_BYTES.key(),
+                    "1024",
+                    SinkConfig.POISON_POLICY.key(),
+                    "forward"))
             .open(ORDERS_0, INVOICES_0);
     walk.sender.mute = true;
     String half = "h".repeat(600);

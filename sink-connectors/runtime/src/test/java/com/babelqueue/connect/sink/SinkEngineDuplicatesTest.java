@@ -3,6 +3,7 @@ package com.babelqueue.connect.sink;
 import static com.babelqueue.connect.sink.Records.INVOICES_0;
 import static com.babelqueue.connect.sink.Records.ORDERS_0;
 import static com.babelqueue.connect.sink.Records.ORDERS_1;
+import static com.babelqueue.connect.sink.TestSinkConfig.envelopesOnly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -47,7 +48,8 @@ class SinkEngineDuplicatesTest {
   @Test
   void oneLookUpServesAListAndNoneWhatComesAgain() {
     SinkWalk walk =
-        SinkWalk.deduplicating(store, SinkConfig.POISON_POLICY.key(), "forward").open(ORDERS_0);
+        SinkWalk.deduplicating(store, envelopesOnly(SinkConfig.POISON_POLICY.key(), "forward"))
+            .open(ORDERS_0);
     walk.sender.breakAfter = 1;
     List<SinkRecord> list = new ArrayList<>(Records.of(ORDERS_0, 0, "a", "b", "a", "c"));
     list.add(Records.raw(ORDERS_0, 4, "no envelope"));
@@ -230,7 +232,8 @@ class SinkEngineDuplicatesTest {
   @Test
   void whatHasNoIdIsAlwaysSent() {
     SinkWalk walk =
-        SinkWalk.deduplicating(store, SinkConfig.POISON_POLICY.key(), "forward").open(ORDERS_0);
+        SinkWalk.deduplicating(store, envelopesOnly(SinkConfig.POISON_POLICY.key(), "forward"))
+            .open(ORDERS_0);
     List<SinkRecord> records = new ArrayList<>(Records.of(ORDERS_0, 0, "", ""));
     records.add(Records.raw(ORDERS_0, 2, Records.body("a").replace("\"id\":\"a\",", "")));
     records.add(Records.raw(ORDERS_0, 3, "no envelope"));

@@ -2,6 +2,7 @@ package com.babelqueue.connect.sink;
 
 import static com.babelqueue.connect.sink.Records.ORDERS_0;
 import static com.babelqueue.connect.sink.Records.ORDERS_1;
+import static com.babelqueue.connect.sink.TestSinkConfig.envelopesOnly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -77,7 +78,7 @@ class SinkEngineFaultsTest {
 
   @Test
   void aReportGivenUpWithItsPartitionDoesNotConcernTheTask() {
-    SinkWalk walk = SinkWalk.reportingTo(reporter).open(ORDERS_0, ORDERS_1);
+    SinkWalk walk = SinkWalk.reportingTo(reporter, envelopesOnly()).open(ORDERS_0, ORDERS_1);
     CompletableFuture<Void> never = new ImpatientFuture();
     reporter.next = never;
     walk.put(List.of(Records.raw(ORDERS_0, 0, "no json")));
@@ -95,7 +96,8 @@ class SinkEngineFaultsTest {
         SinkWalk.reportingTo(
                 (record, error) -> {
                   throw new ConnectException("Tolerance exceeded in error handler");
-                })
+                },
+                envelopesOnly())
             .open(ORDERS_0);
 
     assertThatThrownBy(() -> walk.putAndCallAgain(List.of(Records.raw(ORDERS_0, 0, "no json"))))
@@ -120,7 +122,7 @@ class SinkEngineFaultsTest {
 
   @Test
   void aTolerantSinkIsOnlyToldToNameADeadLetterTopic() {
-    SinkWalk walk = SinkWalk.over("errors.tolerance", "all").open(ORDERS_0);
+    SinkWalk walk = SinkWalk.over(envelopesOnly("errors.tolerance", "all")).open(ORDERS_0);
 
     assertThatThrownBy(() -> walk.putAndCallAgain(List.of(Records.raw(ORDERS_0, 0, "no json"))))
         .hasMessageEndingWith("set errors.deadletterqueue.topic.name")
@@ -143,7 +145,8 @@ class SinkEngineFaultsTest {
 
   @Test
   void aMisconfigurationBehindAFaultIsNotHidden() {
-    SinkWalk walk = SinkWalk.over(ConnectionKeys.FATAL_AFTER.key(), "0").open(ORDERS_0);
+    SinkWalk walk =
+        SinkWalk.over(envelopesOnly(ConnectionKeys.FATAL_AFTER.key(), "0")).open(ORDERS_0);
     walk.put(List.of());
     walk.sender.breakWith = BrokerException.misconfigured("scripted.queue", "gone", null);
     walk.sender.breakAfter = 0;
@@ -159,7 +162,7 @@ class SinkEngineFaultsTest {
 
   @Test
   void poisonIsReportedByDefault() {
-    SinkWalk walk = SinkWalk.reportingTo(reporter).open(ORDERS_0);
+    SinkWalk walk = SinkWalk.reportingTo(reporter, envelopesOnly()).open(ORDERS_0);
 
     walk.put(
         List.of(
@@ -202,7 +205,8 @@ class SinkEngineFaultsTest {
   @Test
   void poisonFailsTheTaskWhenToldSoEvenWithAReporter() {
     SinkWalk walk =
-        SinkWalk.reportingTo(reporter, SinkConfig.POISON_POLICY.key(), "fail").open(ORDERS_0);
+        SinkWalk.reportingTo(reporter, envelopesOnly(SinkConfig.POISON_POLICY.key(), "fail"))
+            .open(ORDERS_0);
 
     assertThatThrownBy(() -> walk.putAndCallAgain(List.of(Records.raw(ORDERS_0, 0, "no json"))))
         .isInstanceOf(ConnectException.class)
@@ -214,7 +218,7 @@ class SinkEngineFaultsTest {
 
   @Test
   void whatLiesBeforeARecordThatFailsTheTaskIsSentAndCommittedAndNothingBehindIt() {
-    SinkWalk walk = SinkWalk.over().open(ORDERS_0, ORDERS_1);
+    SinkWalk walk = SinkWalk.over(envelopesOnly()).open(ORDERS_0, ORDERS_1);
     List<SinkRecord> records = new ArrayList<>(Records.of(ORDERS_0, 0, "a", "b"));
     records.add(Records.raw(ORDERS_0, 2, "no json"));
     records.addAll(Records.of(ORDERS_0, 3, "c"));

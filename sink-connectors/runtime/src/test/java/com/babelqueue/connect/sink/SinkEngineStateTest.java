@@ -1,6 +1,7 @@
 package com.babelqueue.connect.sink;
 
 import static com.babelqueue.connect.sink.Records.ORDERS_0;
+import static com.babelqueue.connect.sink.TestSinkConfig.envelopesOnly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.BrokerException;
@@ -118,7 +119,8 @@ class SinkEngineStateTest {
   @Test
   void scatteredErrorsAreNoStallWhileTheOtherRecordsAreInFlight() {
     SinkWalk walk =
-        SinkWalk.reportingTo((record, error) -> CompletableFuture.completedFuture(null))
+        SinkWalk.reportingTo(
+                (record, error) -> CompletableFuture.completedFuture(null), envelopesOnly())
             .open(ORDERS_0);
     walk.sender.reaction = walk.sender.open::add;
     walk.put(

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.sink;
 
 import static com.babelqueue.connect.sink.Records.ORDERS_0;
+import static com.babelqueue.connect.sink.TestSinkConfig.envelopesOnly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -48,7 +49,8 @@ class SinkForeignTextTest {
   void aRefusalIsOneLineOfADeadLettersHeader() {
     ScriptedKafka kafka = new ScriptedKafka();
     SinkWalk walk =
-        SinkWalk.writingTo(kafka, SinkConfig.POISON_POLICY.key(), "forward").open(ORDERS_0);
+        SinkWalk.writingTo(kafka, envelopesOnly(SinkConfig.POISON_POLICY.key(), "forward"))
+            .open(ORDERS_0);
     walk.sender.script("no json", send -> send.rejected("too_large", FORGED));
 
     walk.put(List.of(Records.raw(ORDERS_0, 0, "no json")));

@@ -5,6 +5,7 @@ import com.babelqueue.connect.config.NameTemplate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Type;
@@ -41,15 +42,11 @@ final class TestSinkConfig extends SinkConfig {
     super(DEFINITION, props);
   }
 
-  /**
-   * Settings for envelopes, with pairs of key and value over the defaults; a refusal fails the task
-   * at once.
-   */
+  /** Settings with pairs of key and value over the defaults; a refusal fails the task at once. */
   static Map<String, String> settings(String... pairs) {
     Map<String, String> props = new HashMap<>();
     props.put("name", "bridge");
     props.put("fatal.after.ms", "0");
-    props.put("message.format", "babelqueue");
     for (String converted : List.of("key", "value", "header")) {
       props.put(converted + ".converter", "org.apache.kafka.connect.converters.ByteArrayConverter");
     }
@@ -57,6 +54,12 @@ final class TestSinkConfig extends SinkConfig {
       props.put(pairs[i], pairs[i + 1]);
     }
     return props;
+  }
+
+  /** Returns the pairs behind the format under which any body but an envelope is poison. */
+  static String[] envelopesOnly(String... pairs) {
+    return Stream.concat(Stream.of("message.format", "babelqueue"), Stream.of(pairs))
+        .toArray(String[]::new);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source;
 
+import static com.babelqueue.connect.source.TestSourceConfig.envelopesOnly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -330,7 +331,7 @@ class BridgeSourceConnectorTest {
     "scripted.queues, 'a,b,a'"
   })
   void exactlyOnceRefusesWhatWouldBreakIt(String key, String value) {
-    Map<String, String> settings = TestSourceConfig.settings(key, value);
+    Map<String, String> settings = TestSourceConfig.settings(envelopesOnly(key, value));
     assertThat(errors(settings)).isEmpty();
     settings.put("exactly.once.support", "required");
     settings.putIfAbsent("transaction.boundary", "connector");
@@ -342,7 +343,7 @@ class BridgeSourceConnectorTest {
   void exactlyOnceIsThereForWhoeverAsks() {
     Map<String, String> settings =
         TestSourceConfig.settings(
-            "exactly.once.support", "REQUIRED", "transaction.boundary", "connector");
+            envelopesOnly("exactly.once.support", "REQUIRED", "transaction.boundary", "connector"));
 
     assertThat(errors(settings)).isEmpty();
     assertThat(connector.exactlyOnceSupport(settings)).isEqualTo(ExactlyOnceSupport.SUPPORTED);

@@ -2,6 +2,7 @@ package com.babelqueue.connect.source;
 
 import static com.babelqueue.connect.source.ScriptedTask.IN_KAFKA;
 import static com.babelqueue.connect.source.ScriptedTask.PATIENCE;
+import static com.babelqueue.connect.source.TestSourceConfig.envelopesOnly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -93,7 +94,8 @@ class ExactlyOnceTaskTest {
     task.initialize(worker(Map.of("abortTransaction", aborts::incrementAndGet)));
     task.start(
         TestSourceConfig.settings(
-            "exactly.once.support", "required", "transforms", transforms, "kafka.key", key));
+            envelopesOnly(
+                "exactly.once.support", "required", "transforms", transforms, "kafka.key", key)));
     SourceRecord record = task.pollSome().getFirst();
     assertThat(record.sourceOffset().get("messages")).isNotEqualTo("");
     task.commitRecord(record, IN_KAFKA);
@@ -147,7 +149,7 @@ class ExactlyOnceTaskTest {
   void exactlyOnceFailsOnAWorkerWithoutTransactions() throws Exception {
     broker.sendMany(3);
     task.initialize(worker(Map.of()));
-    task.start(TestSourceConfig.settings("exactly.once.support", "required"));
+    task.start(TestSourceConfig.settings(envelopesOnly("exactly.once.support", "required")));
     List<SourceRecord> records = task.pollSome();
 
     // Without transactions the producer's thread reports records.

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source;
 
+import static com.babelqueue.connect.source.TestSourceConfig.envelopesOnly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,7 +28,8 @@ class StoredPositionTest {
   @Test
   void aLargeMessageKeepsItsPlaceAndIsReadWhenAllItsPartsAre() throws Exception {
     EngineWalk walk =
-        EngineWalk.over("scripted.logs", "true", SourceConfig.MAX_RECORD_BYTES.key(), "2048");
+        EngineWalk.over(
+            envelopesOnly("scripted.logs", "true", SourceConfig.MAX_RECORD_BYTES.key(), "2048"));
     walk.broker.sendOdd("x".repeat(3_000), reading -> reading.position(7));
     walk.broker.sendOdd(TestEnvelopes.numbered(1), reading -> reading.position(8));
 
@@ -44,7 +46,7 @@ class StoredPositionTest {
   /** WrapPayload makes the id of it, by which consumers know a redelivery. */
   @Test
   void aMessageThatComesAgainIsWrappedWithTheSameId() throws Exception {
-    EngineWalk walk = EngineWalk.over(SourceConfig.POISON_POLICY.key(), "forward");
+    EngineWalk walk = EngineWalk.over(envelopesOnly(SourceConfig.POISON_POLICY.key(), "forward"));
     for (String identity : List.of("m1", "m2", "m1")) {
       walk.broker.sendOdd("{}", reading -> reading.identity(identity));
     }

@@ -4,6 +4,7 @@ import com.babelqueue.connect.config.NameList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Type;
@@ -21,21 +22,23 @@ public final class TestSourceConfig extends SourceConfig {
     super(DEFINITION, props);
   }
 
-  /**
-   * Settings for envelopes with a topic, and pairs of key and value over them; a refusal fails the
-   * task.
-   */
+  /** Settings with a topic, and pairs of key and value over them; a refusal fails the task. */
   public static Map<String, String> settings(String... pairs) {
     Map<String, String> props = new HashMap<>();
     props.put("name", "bridge");
     props.put(TOPIC.key(), "orders");
     props.put("value.converter", "org.apache.kafka.connect.converters.ByteArrayConverter");
     props.put("fatal.after.ms", "0");
-    props.put("message.format", "babelqueue");
     for (int i = 0; i < pairs.length; i += 2) {
       props.put(pairs[i], pairs[i + 1]);
     }
     return props;
+  }
+
+  /** Returns the pairs behind the format under which any body but an envelope is poison. */
+  public static String[] envelopesOnly(String... pairs) {
+    return Stream.concat(Stream.of("message.format", "babelqueue"), Stream.of(pairs))
+        .toArray(String[]::new);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.engine;
 
 import static com.babelqueue.connect.source.TestEnvelopes.identified;
+import static com.babelqueue.connect.source.TestSourceConfig.envelopesOnly;
 import static com.babelqueue.connect.source.engine.EngineWalk.bodies;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,7 +24,7 @@ class DeduplicationTest {
   private final ScriptedStore store = new ScriptedStore();
 
   private EngineWalk walk(String... settings) {
-    return new EngineWalk(ticker, broker, store, settings);
+    return new EngineWalk(ticker, broker, store, envelopesOnly(settings));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.engine;
 
+import static com.babelqueue.connect.source.TestSourceConfig.envelopesOnly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.retry.Reconnector;
@@ -61,7 +62,7 @@ class DeliveryCountTest {
 
   @Test
   void anOversizeMessageIsHeldOnceWhereDeliveriesAreLimited() throws Exception {
-    EngineWalk walk = EngineWalk.over("max.record.bytes", "2048");
+    EngineWalk walk = EngineWalk.over(envelopesOnly("max.record.bytes", "2048"));
     walk.broker.sendOdd("x".repeat(5_000), reading -> reading.deliveryLimit(LIMIT));
     assertThat(walk.poll()).isEmpty();
 

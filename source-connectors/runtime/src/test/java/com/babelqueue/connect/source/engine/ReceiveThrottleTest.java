@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.engine;
 
+import static com.babelqueue.connect.source.TestSourceConfig.envelopesOnly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.source.SourceConfig;
@@ -63,7 +64,7 @@ class ReceiveThrottleTest {
 
   @Test
   void namesHeldMessagesUntilTheirHoldEnds() throws Exception {
-    EngineWalk walk = EngineWalk.over(SourceConfig.MAX_RECORD_BYTES.key(), "10000");
+    EngineWalk walk = EngineWalk.over(envelopesOnly(SourceConfig.MAX_RECORD_BYTES.key(), "10000"));
     walk.broker.send("x".repeat(20_000));
     walk.broker.sendMany(2);
 

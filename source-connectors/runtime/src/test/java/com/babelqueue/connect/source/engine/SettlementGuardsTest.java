@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.engine;
 
+import static com.babelqueue.connect.source.TestSourceConfig.envelopesOnly;
 import static com.babelqueue.connect.source.engine.EngineWalk.bodies;
 import static com.babelqueue.connect.source.engine.RefusalSimulation.records;
 import static java.time.Duration.ofSeconds;
@@ -32,7 +33,7 @@ class SettlementGuardsTest {
   private static final String SECOND = TestEnvelopes.identified("second", 2);
   private static final String POISON = "no envelope";
 
-  private EngineWalk walk = EngineWalk.over();
+  private EngineWalk walk = EngineWalk.over(envelopesOnly());
 
   @Test
   void aRecordThatOvertookARefusedOneIsWrittenAgainBeforeItsAcknowledgement() throws Exception {
@@ -62,7 +63,7 @@ class SettlementGuardsTest {
   @CsvSource({"1, 0, 1", "1, 4, 1", "1, 3, 0", "10, 0, 0"})
   void aRefusedDeadLetterIsRequeuedOnlyToFreeCapacity(String capacity, int limit, int requeues)
       throws Exception {
-    walk = EngineWalk.over("max.in.flight.messages", capacity);
+    walk = EngineWalk.over(envelopesOnly("max.in.flight.messages", capacity));
     send(POISON, 1, limit);
     walk.refuse(expect(POISON));
 
@@ -76,7 +77,7 @@ class SettlementGuardsTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2})
   void aDeadLetterThatLacksAPartIsWrittenAgain(int missing) throws Exception {
-    walk = EngineWalk.over("max.record.bytes", "2048");
+    walk = EngineWalk.over(envelopesOnly("max.record.bytes", "2048"));
     String body = "x".repeat(5_000);
     send(body, 2, 20);
     List<SourceRecord> parts = new ArrayList<>(walk.poll());
@@ -118,7 +119,7 @@ class SettlementGuardsTest {
 
   @Test
   void aFailedRejectionNearTheLimitFailsTheTask() throws Exception {
-    walk = EngineWalk.over("poison.policy", "reject");
+    walk = EngineWalk.over(envelopesOnly("poison.policy", "reject"));
     walk.broker.cannotReject = true;
     send(POISON, 16, 20);
 
@@ -223,7 +224,7 @@ class SettlementGuardsTest {
 
   @Test
   void recordsAheadOfAMessageThatFailsTheTaskAreStillWritten() throws Exception {
-    walk = EngineWalk.over("poison.policy", "fail");
+    walk = EngineWalk.over(envelopesOnly("poison.policy", "fail"));
     walk.broker.send(FIRST);
     walk.broker.send(POISON);
     walk.acknowledge(expect(FIRST));
@@ -234,12 +235,14 @@ class SettlementGuardsTest {
   @Test
   void aDeadLetterInPartsIsRecognizedAfterACrash() throws Exception {
     TransactionsOfConnect kafka = new TransactionsOfConnect();
-    walk = new EngineWalk(walk.ticker, walk.broker, kafka, "max.record.bytes", "2048");
+    walk =
+        new EngineWalk(walk.ticker, walk.broker, kafka, envelopesOnly("max.record.bytes", "2048"));
     send("x".repeat(5_000), 2, 20);
     kafka.commit(walk.poll());
     walk.broker.loseSession();
 
-    walk = new EngineWalk(walk.ticker, walk.broker, kafka, "max.record.bytes", "2048");
+    walk =
+        new EngineWalk(walk.ticker, walk.broker, kafka, envelopesOnly("max.record.bytes", "2048"));
 
     expect();
     assertThat(walk.metrics.getRedeliveriesSkipped()).isOne();
@@ -416,7 +419,7 @@ class SettlementGuardsTest {
 
   @Test
   void aDeadLetterIsNotAcknowledgedBeforeItsLastPart() throws Exception {
-    walk = EngineWalk.over("max.record.bytes", "2048");
+    walk = EngineWalk.over(envelopesOnly("max.record.bytes", "2048"));
     send("x".repeat(5_000), 2, 20);
     List<SourceRecord> parts = walk.poll();
 
@@ -546,7 +549,7 @@ class SettlementGuardsTest {
   }
 
   private List<SourceRecord> failAQueueWithTwoInFlight() throws InterruptedException {
-    Map<String, String> settings = TestSourceConfig.settings();
+    Map<String, String> settings = TestSourceConfig.settings(envelopesOnly());
     QueueSearch search =
         new QueueSearch(
             QueuePatterns.of(settings, null),
@@ -554,7 +557,8 @@ class SettlementGuardsTest {
             new TestSourceConfig(settings),
             found -> {},
             walk.metrics);
-    walk = new EngineWalk(walk.ticker, walk.broker.withSettlementBatch(10), search);
+    walk =
+        new EngineWalk(walk.ticker, walk.broker.withSettlementBatch(10), search, envelopesOnly());
     walk.broker.send(FIRST);
     walk.broker.send(SECOND);
     List<SourceRecord> records = expect(FIRST, SECOND);

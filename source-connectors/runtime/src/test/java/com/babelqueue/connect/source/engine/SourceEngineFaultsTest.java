@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.engine;
 
+import static com.babelqueue.connect.source.TestSourceConfig.envelopesOnly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -156,10 +157,11 @@ class SourceEngineFaultsTest {
   void aSettlementCallThatFailsLeavesTheOtherSettlementsWaiting() throws Exception {
     EngineWalk walk =
         EngineWalk.over(
-            SourceConfig.POISON_POLICY.key(),
-            "reject",
-            ConnectionKeys.RECONNECT_BACKOFF.key(),
-            "1");
+            envelopesOnly(
+                SourceConfig.POISON_POLICY.key(),
+                "reject",
+                ConnectionKeys.RECONNECT_BACKOFF.key(),
+                "1"));
     walk.broker.keepEpoch();
     walk.broker.send(TestEnvelopes.numbered(1));
     walk.broker.send(TestEnvelopes.numbered(2));
@@ -181,7 +183,7 @@ class SourceEngineFaultsTest {
 
   @Test
   void whatKafkaAcknowledgesAfterAFailureIsStillSettled() throws Exception {
-    EngineWalk walk = EngineWalk.over(SourceConfig.POISON_POLICY.key(), "fail");
+    EngineWalk walk = EngineWalk.over(envelopesOnly(SourceConfig.POISON_POLICY.key(), "fail"));
     walk.broker.send(TestEnvelopes.numbered(1));
     walk.broker.send("poison");
     walk.broker.send(TestEnvelopes.numbered(2));

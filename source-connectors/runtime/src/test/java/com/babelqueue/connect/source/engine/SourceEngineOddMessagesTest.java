@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.engine;
 
+import static com.babelqueue.connect.source.TestSourceConfig.envelopesOnly;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -106,12 +107,13 @@ class SourceEngineOddMessagesTest {
   void aNullValueIsATombstoneAndABinaryKeyKeepsItsBytes() throws Exception {
     EngineWalk walk =
         EngineWalk.over(
-            "poison.policy",
-            "forward",
-            "kafka.key",
-            "group",
-            "key.converter",
-            "org.apache.kafka.connect.converters.ByteArrayConverter");
+            envelopesOnly(
+                "poison.policy",
+                "forward",
+                "kafka.key",
+                "group",
+                "key.converter",
+                "org.apache.kafka.connect.converters.ByteArrayConverter"));
     byte[] key = {0, -1, 7};
     walk.broker.sendOdd("", reading -> reading.nullBody().groupBytes(key));
     walk.broker.send("");
@@ -144,7 +146,7 @@ class SourceEngineOddMessagesTest {
 
   @Test
   void aMessageWithoutABodyIsADeadLetter() throws Exception {
-    EngineWalk walk = EngineWalk.over();
+    EngineWalk walk = EngineWalk.over(envelopesOnly());
     walk.broker.sendOdd("gone", reading -> reading.body(null));
 
     SourceRecord record = walk.poll().getFirst();
@@ -256,12 +258,13 @@ class SourceEngineOddMessagesTest {
   void aMessageInPartsIsSettledOnlyWhenKafkaHasThemAll() throws Exception {
     EngineWalk walk =
         EngineWalk.over(
-            SourceConfig.MAX_RECORD_BYTES.key(),
-            "2048",
-            SourceConfig.MAX_IN_FLIGHT_MESSAGES.key(),
-            "1",
-            SourceConfig.DROPPED_RECORDS.key(),
-            "reject");
+            envelopesOnly(
+                SourceConfig.MAX_RECORD_BYTES.key(),
+                "2048",
+                SourceConfig.MAX_IN_FLIGHT_MESSAGES.key(),
+                "1",
+                SourceConfig.DROPPED_RECORDS.key(),
+                "reject"));
     walk.broker.send("x".repeat(5_000));
     walk.broker.send("y".repeat(5_000));
 

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.engine;
 
+import static com.babelqueue.connect.source.TestSourceConfig.envelopesOnly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
@@ -73,7 +74,8 @@ class SourceEngineSettlementsTest {
 
   @Test
   void aMessageThatCannotBeRejectedIsRequeuedLessAndLessOften() throws Exception {
-    EngineWalk walk = new EngineWalk(ticker, broker, SourceConfig.POISON_POLICY.key(), "reject");
+    EngineWalk walk =
+        new EngineWalk(ticker, broker, envelopesOnly(SourceConfig.POISON_POLICY.key(), "reject"));
     walk.answersAtOnce = true;
     broker.cannotReject = true;
     broker.send("poison");

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.engine;
 
+import static com.babelqueue.connect.source.TestSourceConfig.envelopesOnly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -249,7 +250,7 @@ class SourceEngineSignalsTest {
 
   @Test
   void aDeadLetterMoreIsNoLineMore() throws Exception {
-    EngineWalk walk = EngineWalk.over();
+    EngineWalk walk = EngineWalk.over(envelopesOnly());
     for (int i = 0; i < 300; i++) {
       walk.broker.send("foreign");
     }

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.engine;
 
+import static com.babelqueue.connect.source.TestSourceConfig.envelopesOnly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.BrokerException;
@@ -178,7 +179,7 @@ class SourceEngineStateTest {
 
   @Test
   void namesATaskThatOnlyDeadLetters() throws Exception {
-    EngineWalk walk = EngineWalk.over();
+    EngineWalk walk = EngineWalk.over(envelopesOnly());
     for (int i = 0; i < 10; i++) {
       assertThat(TaskStalls.report(0, walk.metrics).code()).isEqualTo(TaskReport.Code.OK);
       walk.broker.send("no envelope");
@@ -199,7 +200,7 @@ class SourceEngineStateTest {
   @CsvSource({"dead-letter, true", "dead-letter, false", "reject, false"})
   void scatteredPoisonIsNoStallInAnyOrderOfConfirmations(String policy, boolean deliveriesFirst)
       throws Exception {
-    EngineWalk walk = EngineWalk.over("poison.policy", policy);
+    EngineWalk walk = EngineWalk.over(envelopesOnly("poison.policy", policy));
     for (int i = 0; i < 200; i++) {
       walk.broker.send(i % 10 == 9 ? "no envelope" : TestEnvelopes.numbered(i));
     }

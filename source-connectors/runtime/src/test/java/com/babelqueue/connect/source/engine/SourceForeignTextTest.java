@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.engine;
 
+import static com.babelqueue.connect.source.TestSourceConfig.envelopesOnly;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -55,7 +56,7 @@ class SourceForeignTextTest {
   }
 
   private static EngineWalk walk(String... settings) {
-    EngineWalk walk = EngineWalk.over(settings);
+    EngineWalk walk = EngineWalk.over(envelopesOnly(settings));
     walk.broker.nameEnd = FORGED;
     return walk;
   }

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.mapping;
 
+import static com.babelqueue.connect.source.TestSourceConfig.envelopesOnly;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -59,7 +60,8 @@ class DeadLetterGoldenTest {
   /** Of a stream, whose large messages are not held first. */
   private static List<SourceRecord> deadLetters(String body, NativeHeader... headers)
       throws InterruptedException {
-    EngineWalk walk = EngineWalk.over("scripted.logs", "true", "max.record.bytes", "8192");
+    EngineWalk walk =
+        EngineWalk.over(envelopesOnly("scripted.logs", "true", "max.record.bytes", "8192"));
     walk.broker.sendOdd(
         body, reading -> reading.position(7).messageId("m-1").headers(List.of(headers)));
     List<SourceRecord> records = new ArrayList<>();

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.mapping;
 
+import static com.babelqueue.connect.source.TestSourceConfig.envelopesOnly;
 import static com.babelqueue.connect.source.mapping.RecordMapperTest.headers;
 import static com.babelqueue.connect.source.mapping.RecordMapperTest.produced;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -376,7 +377,7 @@ class RawRecordMapperTest {
 
   private static RecordMapper mapper(String... settings) {
     return new RecordMapper(
-        new TestSourceConfig(TestSourceConfig.settings(settings)),
+        new TestSourceConfig(TestSourceConfig.settings(envelopesOnly(settings))),
         BINDING,
         null,
         Clock.fixed(Instant.ofEpochMilli(TestEnvelopes.CREATED_AT), ZoneOffset.UTC));

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.mapping;
 
+import static com.babelqueue.connect.source.TestSourceConfig.envelopesOnly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.message.MessageProperties;
@@ -377,7 +378,7 @@ class RecordMapperTest {
 
   private static RecordMapper mapper(String... settings) {
     return new RecordMapper(
-        new TestSourceConfig(TestSourceConfig.settings(settings)),
+        new TestSourceConfig(TestSourceConfig.settings(envelopesOnly(settings))),
         EngineWalk.BINDING,
         null,
         Clock.fixed(Instant.ofEpochMilli(NOW), ZoneOffset.UTC));

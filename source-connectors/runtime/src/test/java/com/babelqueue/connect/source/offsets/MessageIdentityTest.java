@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.offsets;
 
+import static com.babelqueue.connect.source.TestSourceConfig.envelopesOnly;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -204,7 +205,10 @@ class MessageIdentityTest {
     Stream<String> settings =
         Stream.of("exactly.once.support", "required", "poison.policy", "forward");
     return new EngineWalk(
-        ticker, broker, kafka, Stream.concat(settings, Stream.of(more)).toArray(String[]::new));
+        ticker,
+        broker,
+        kafka,
+        envelopesOnly(Stream.concat(settings, Stream.of(more)).toArray(String[]::new)));
   }
 
   private void transfer(EngineWalk walk) throws InterruptedException {
