@@ -60,9 +60,10 @@ class SqsClientsTest {
 
       for (String reference :
           List.of("found", url, "arn:aws:sqs:" + SqsTestBroker.REGION + ":000000000000:found")) {
-        assertThat(clients.resolve(SqsQueue.parse(Settings.QUEUES, reference))).isEqualTo(expected);
+        assertThat(clients.queues().resolve(SqsQueue.parse(Settings.QUEUES, reference)))
+            .isEqualTo(expected);
       }
-      assertThat(clients.resolve(SqsQueue.parse(Settings.QUEUES, "found-dead")).redrives())
+      assertThat(clients.queues().resolve(SqsQueue.parse(Settings.QUEUES, "found-dead")).redrives())
           .isFalse();
     }
   }
@@ -76,7 +77,7 @@ class SqsClientsTest {
             name,
             Map.of(QueueAttributeName.CONTENT_BASED_DEDUPLICATION, Boolean.toString(byContent)));
 
-        ResolvedQueue queue = clients.resolve(SqsQueue.parse(Settings.QUEUES, name));
+        ResolvedQueue queue = clients.queues().resolve(SqsQueue.parse(Settings.QUEUES, name));
 
         assertThat(queue.fifo()).isTrue();
         assertThat(queue.contentDeduplication()).isEqualTo(byContent);
@@ -87,9 +88,9 @@ class SqsClientsTest {
   @Test
   void aMissingQueueIsNoFailureWhereItNeedNotExist() throws BrokerException {
     try (SqsClients clients = open()) {
-      assertThat(clients.find(SqsQueue.parse(Settings.QUEUES, "nowhere"))).isEmpty();
+      assertThat(clients.queues().find(SqsQueue.parse(Settings.QUEUES, "nowhere"))).isEmpty();
       broker.createQueue("somewhere");
-      assertThat(clients.find(SqsQueue.parse(Settings.QUEUES, "somewhere"))).isPresent();
+      assertThat(clients.queues().find(SqsQueue.parse(Settings.QUEUES, "somewhere"))).isPresent();
     }
   }
 
@@ -107,7 +108,7 @@ class SqsClientsTest {
       aws.next(2, 400, "{\"__type\":\"com.amazonaws.sqs#QueueDoesNotExist\"}", Map.of());
       aws.next(1, status, list, Map.of());
 
-      clients.describe(List.of("orders"), Settings.QUEUES, survey);
+      clients.queues().describe(List.of("orders"), Settings.QUEUES, survey);
     }
 
     assertThat(survey.result().used().map(queue -> queue.state)).containsExactly(expected);
@@ -121,7 +122,7 @@ class SqsClientsTest {
     broker.client().receiveMessage(request -> request.queueUrl(broker.url("busy")));
     QueueSurvey survey = new QueueSurvey();
     try (SqsClients clients = open()) {
-      clients.describe(List.of("busy"), Settings.QUEUES, survey);
+      clients.queues().describe(List.of("busy"), Settings.QUEUES, survey);
     }
 
     assertThat(survey.result().json().at("/queues/0").toString())
@@ -160,7 +161,8 @@ class SqsClientsTest {
                   SqsSettings.ROLE_ARN.key(), "arn:aws:iam::123456789012:role/bridge"),
               Settings.QUEUES,
               List.of())) {
-        assertThatThrownBy(() -> clients.resolve(SqsQueue.parse(Settings.QUEUES, "orders")))
+        assertThatThrownBy(
+                () -> clients.queues().resolve(SqsQueue.parse(Settings.QUEUES, "orders")))
             .isInstanceOf(BrokerException.class);
       }
 
@@ -189,7 +191,7 @@ class SqsClientsTest {
                     SqsSettings.SECRET_ACCESS_KEY.key(), "s"),
                 Settings.QUEUES,
                 List.of(SqsQueue.parse(Settings.QUEUES, "arn:aws:sqs:eu-north-1:1:orders")))) {
-      assertThatThrownBy(() -> clients.resolve(SqsQueue.parse(Settings.QUEUES, "orders")))
+      assertThatThrownBy(() -> clients.queues().resolve(SqsQueue.parse(Settings.QUEUES, "orders")))
           .isInstanceOf(BrokerException.class);
 
       assertThat(aws.requests().getFirst().getFirst("Authorization")).contains("/eu-north-1/sqs/");
@@ -236,7 +238,8 @@ class SqsClientsTest {
       SqsSettings settings = assumingARoleOnce(aws);
 
       try (SqsClients clients = SqsClients.open(settings, Settings.QUEUES, List.of())) {
-        assertThatThrownBy(() -> clients.resolve(SqsQueue.parse(Settings.QUEUES, "orders")))
+        assertThatThrownBy(
+                () -> clients.queues().resolve(SqsQueue.parse(Settings.QUEUES, "orders")))
             .hasMessageContaining("AccessDenied");
       }
       assertThatThrownBy(() -> SqsClients.open(settings, Settings.QUEUES, List.of()))
@@ -273,7 +276,8 @@ class SqsClientsTest {
                 SqsSettings.SECRET_ACCESS_KEY.key(), "s");
         try (SqsClients clients = SqsClients.open(settings, Settings.QUEUES, List.of(queue))) {
           assertThat(clients.reach(queue)).isTrue();
-          assertThatThrownBy(() -> clients.resolve(queue)).hasMessageContaining("InvalidAddress");
+          assertThatThrownBy(() -> clients.queues().resolve(queue))
+              .hasMessageContaining("InvalidAddress");
         }
         assertThat(aws.requests()).hasSize(1);
       }
@@ -301,7 +305,7 @@ class SqsClientsTest {
                     SqsSettings.ROLE_ARN.key(), "arn:aws:iam::123456789012:role/bridge"),
                 Settings.QUEUES,
                 List.of(queue))) {
-      assertThat(clients.resolve(queue).name()).isEqualTo("hosted");
+      assertThat(clients.queues().resolve(queue).name()).isEqualTo("hosted");
     } finally {
       System.clearProperty(preference);
     }

@@ -206,7 +206,7 @@ class SqsFailuresTest {
         BrokerException.class,
         () -> {
           try (SqsClients clients = SqsClients.open(settings, Settings.QUEUES, List.of(queue))) {
-            clients.resolve(queue);
+            clients.queues().resolve(queue);
           }
         });
   }

@@ -73,7 +73,7 @@ final class Destinations implements AutoCloseable {
       clients.reach();
       return;
     }
-    ResolvedQueue queue = clients.resolve(fixed.get());
+    ResolvedQueue queue = clients.queues().resolve(fixed.get());
     if (SqsSinkConfig.CONTENT_DEDUPLICATION.of(config) && !queue.contentDeduplication()) {
       throw BrokerException.misconfigured(
           SqsSinkConfig.CONTENT_DEDUPLICATION.key(),
@@ -151,8 +151,9 @@ final class Destinations implements AutoCloseable {
    * by a missing permission.
    */
   boolean isSurelyMissing(Send send) throws BrokerException {
-    return clients.isSurelyMissing(
-        SqsQueue.parse(SqsSinkConfig.QUEUE.key(), send.message().destination()));
+    return clients
+        .queues()
+        .isSurelyMissing(SqsQueue.parse(SqsSinkConfig.QUEUE.key(), send.message().destination()));
   }
 
   /**
@@ -189,12 +190,12 @@ final class Destinations implements AutoCloseable {
     if (!clients.reach(reference)) {
       return new LookUp(null, true, null, Long.MAX_VALUE);
     }
-    Optional<ResolvedQueue> found = clients.find(reference);
+    Optional<ResolvedQueue> found = clients.queues().find(reference);
     return found.isPresent()
         ? new LookUp(found.get(), false, null, Long.MAX_VALUE)
         : new LookUp(
             null,
-            clients.isSurelyMissing(reference),
+            clients.queues().isSurelyMissing(reference),
             null,
             clock.millis() + MISSING_FOR.toMillis());
   }

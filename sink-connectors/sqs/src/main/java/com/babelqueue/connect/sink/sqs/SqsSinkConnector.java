@@ -139,7 +139,7 @@ public final class SqsSinkConnector extends BridgeSinkConnector {
   protected void describeQueues(SinkConfig parsed, List<String> names, QueueSurvey survey)
       throws BrokerException {
     try (SqsClients clients = ((SqsSinkConfig) parsed).open()) {
-      clients.describe(names, parsed.destinationSetting(), survey);
+      clients.queues().describe(names, parsed.destinationSetting(), survey);
     }
   }
 

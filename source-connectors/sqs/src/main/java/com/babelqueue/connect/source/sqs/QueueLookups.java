@@ -41,7 +41,7 @@ final class QueueLookups {
 
   /** Asks SQS, and remembers the answer. */
   ResolvedQueue lookUp(String reference) throws BrokerException {
-    ResolvedQueue queue = config.withTimeout(clients.resolve(parse(reference)));
+    ResolvedQueue queue = config.withTimeout(clients.queues().resolve(parse(reference)));
     shortestLockSeconds.accumulateAndGet(queue.visibilityTimeout().toSeconds(), Math::min);
     found.put(reference, queue);
     listener.accept(queue);

@@ -27,7 +27,7 @@ final class SqsDepthCheck implements DepthCheck {
   @Override
   public Map<String, Long> run() throws BrokerException {
     Map<String, Long> depths = new HashMap<>();
-    EachQueue.ask(queues, CALLS, clients::depth)
+    EachQueue.ask(queues, CALLS, clients.queues()::depth)
         .answers()
         .forEach((queue, known) -> known.ifPresent(depth -> depths.put(queue.name(), depth)));
     return depths;

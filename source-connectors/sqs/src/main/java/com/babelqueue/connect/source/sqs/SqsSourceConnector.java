@@ -69,7 +69,7 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
       EachQueue.ask(
               config.references(),
               EachQueue.QUICKLY,
-              queue -> check(config, clients, clients.resolve(queue)))
+              queue -> check(config, clients, clients.queues().resolve(queue)))
           .requireAll();
     }
   }
@@ -132,7 +132,7 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
   protected void describeQueues(SourceConfig parsed, QueueSurvey survey) throws BrokerException {
     survey.attempt("the queues' settings", () -> warnOfDeadLetterQueues((SqsSourceConfig) parsed));
     try (SqsClients clients = ((SqsSourceConfig) parsed).open()) {
-      clients.describe(parsed.queues(), parsed.queuesSetting(), survey);
+      clients.queues().describe(parsed.queues(), parsed.queuesSetting(), survey);
     }
   }
 
@@ -143,7 +143,7 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
     }
     try (SqsClients clients = config.open()) {
       for (SqsQueue queue : config.references()) {
-        if (getsDeadLettersAbove(limit, clients, clients.resolve(queue))) {
+        if (getsDeadLettersAbove(limit, clients, clients.queues().resolve(queue))) {
           SourceSettingRules.ofDeadLetterQueue(ConnectorSettings.of(config), queue.name())
               .ifPresent(warning -> PluginFindings.report(config, warning));
         }
@@ -169,7 +169,10 @@ public final class SqsSourceConnector extends BridgeSourceConnector {
     }
     for (String origin : origins) {
       try {
-        if (clients.resolve(SqsQueue.parse(SqsSourceConfig.QUEUES.key(), origin)).maxReceives()
+        if (clients
+                .queues()
+                .resolve(SqsQueue.parse(SqsSourceConfig.QUEUES.key(), origin))
+                .maxReceives()
             >= limit) {
           return true;
         }
