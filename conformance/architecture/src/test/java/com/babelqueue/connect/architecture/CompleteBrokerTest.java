@@ -27,6 +27,8 @@ class CompleteBrokerTest {
   private static final String DIALECTS =
       "brokers/common/src/main/java/com/babelqueue/connect/broker/model/dialect";
 
+  private static final String RULES = DIALECTS.replace("/model/", "/rules/");
+
   /** The contracts that do not apply to a broker. */
   private static final Map<String, Set<String>> NOT_APPLICABLE =
       Map.of(
@@ -84,6 +86,12 @@ class CompleteBrokerTest {
         DIALECTS + "/Dialects.java",
         "(?i)new " + broker + "Dialect\\b",
         "its dialect in the list ALL");
+    if (has(RULES, "(?i)class " + broker + "Rules\\b")) {
+      need(
+          RULES + "/DialectRules.java",
+          "(?i)new " + broker + "Rules\\b",
+          "its rules in the list of ask");
+    }
     if (!ArrowsTest.CLIENTS.containsKey(broker)) {
       lacking.add("ArrowsTest.CLIENTS: the packages of its client");
     }
@@ -143,8 +151,10 @@ class CompleteBrokerTest {
     String sink = "sink-connectors/" + broker;
     needContract(broker, "RoundTripContract", sink, source);
     needContract(broker, "TlsContract", "brokers/" + broker, module, source, sink);
+    needArtifact("conformance/deployment", "testbroker-" + broker);
+    needArtifact("conformance/all-brokers", "testbroker-" + broker);
     needSharedContract(broker, "DeploymentContract", "conformance/deployment");
-    needSharedContract(broker, "PreviewContract", "conformance/interop");
+    needSharedContract(broker, "PreviewContract", "conformance/command-line");
   }
 
   private void checkManual(String broker) {
@@ -210,7 +220,6 @@ class CompleteBrokerTest {
 
   /** Requires a subclass in a module that tests all brokers. */
   private void needSharedContract(String broker, String contract, String module) {
-    needArtifact(module, "testbroker-" + broker);
     need(
         module + "/src/test",
         "(?i)class " + broker + "\\w*\\s+" + subclassOf(contract),
