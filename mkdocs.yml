@@ -70,6 +70,7 @@ nav:
   - Guides:
       - Messages: messages.md
       - Round trips: round-trips.md
+      - A two-way bridge: two-way-bridge.md
       - Changing headers: headers.md
       - Wildcards, routing and filters: routing.md
       - Delivery guarantees: delivery.md

@@ -9,6 +9,7 @@ import com.babelqueue.connect.harness.OddMessage;
 import com.babelqueue.connect.harness.OrdinaryClient;
 import com.babelqueue.connect.harness.OrdinaryMessage;
 import com.babelqueue.connect.harness.RecordText;
+import com.babelqueue.connect.harness.TaskCounters;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.harness.TopicReader;
 import java.time.Duration;
@@ -88,6 +89,36 @@ final class OrdinaryRoundTrip {
     startSink("foreign", "foreign-back", Map.of());
     assertRecords(read("foreign-back", messages.size()), messages);
     stage.rest().delete("to-foreign-back");
+  }
+
+  /** A source and a sink of one bridge each skip all that the other wrote, and nothing else. */
+  void inBothDirections() throws Exception {
+    String both = "two-way";
+    List<OrdinaryMessage> sent = sendable();
+    stage.createTopic(both);
+    stage.feed(messages.stream().map(message -> DocumentedRecord.of(both, message)).toList());
+    startSink(both, both, Map.of("bridge.name", both));
+    client.send(both, sent);
+    Map<String, String> source = Stage.envelopeSettings(broker.source(both, broker.address()));
+    source.putAll(Map.of("kafka.topic", both, "message.format", "raw", "bridge.name", both));
+    stage.rest().put("from-" + both, source);
+    int all = messages.size() + sent.size();
+
+    try (TopicReader reader = stage.kafka().reader(both)) {
+      assertThat(reader.read(all, LIMIT)).hasSize(all);
+      stage.awaitCommitted("to-" + both, both, all);
+      assertThat(TaskCounters.ofSink("to-" + both).get("EchoesSkipped"))
+          .isEqualTo((long) sent.size());
+      TaskCounters counters = TaskCounters.of("from-" + both);
+      Await.until(
+          "the source has skipped all of the sink's messages",
+          LIMIT,
+          () -> counters.get("EchoesSkipped").equals((long) messages.size()));
+      assertThat(reader.readToEnd(LIMIT)).as("records").hasSize(all);
+    } finally {
+      stage.rest().delete("from-" + both);
+      stage.rest().delete("to-" + both);
+    }
   }
 
   /** A source without {@code message.format}: a dead letter is the same record, and says why. */

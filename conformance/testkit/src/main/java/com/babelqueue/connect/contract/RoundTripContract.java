@@ -97,6 +97,11 @@ public abstract class RoundTripContract extends SinkTest {
   }
 
   @Test
+  void aTwoWayBridgeHasNoEcho() throws Exception {
+    new OrdinaryRoundTrip(stage(), broker()).inBothDirections();
+  }
+
+  @Test
   void oddMessagesPassAsOrdinaryOnes() throws Exception {
     new OrdinaryRoundTrip(stage(), broker()).withOddMessages();
   }

@@ -167,6 +167,8 @@ final class RecordProcessor {
       entry.done();
       if (mapped instanceof MessageMappingResult.Skipped) {
         metrics.skippedNullValues.increment();
+      } else if (mapped instanceof MessageMappingResult.Echo) {
+        metrics.echoesSkipped.increment();
       } else if (mapped instanceof MessageMappingResult.OfOtherSink other) {
         if (metrics.ofOtherSinks.sum() == 0) {
           LOG.info(

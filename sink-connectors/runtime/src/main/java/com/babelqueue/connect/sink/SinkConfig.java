@@ -244,7 +244,12 @@ public abstract class SinkConfig extends BridgeConfig {
     new ConfigSection(def, "Failure").add(POISON_POLICY, REFUSED_TIMEOUT, NULL_VALUES, SKIP_EMPTY);
     retries(def);
     new ConfigSection(def, "Headers")
-        .add(HEADERS_INCLUDE, HEADERS_EXCLUDE, HeaderRenames.SETTING, HeaderTemplate.SETTING);
+        .add(
+            HEADERS_INCLUDE,
+            HEADERS_EXCLUDE,
+            HeaderRenames.SETTING,
+            HeaderTemplate.SETTING,
+            BRIDGE_NAME);
     return ConfigSection.withEssentialsFirst(IdempotencySettings.define(def));
   }
 

@@ -28,6 +28,7 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   public final LongAdder retried = new LongAdder();
   public final LongAdder refused = new LongAdder();
   public final LongAdder ofOtherSinks = new LongAdder();
+  final LongAdder echoesSkipped = new LongAdder();
   public final LongAdder unrouted = new LongAdder();
   final LongAdder deletedUnread = new LongAdder();
   public final LongAdder faults = new LongAdder();
@@ -134,6 +135,11 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
   @Override
   public long getSkippedForOtherSinks() {
     return ofOtherSinks.sum();
+  }
+
+  @Override
+  public long getEchoesSkipped() {
+    return echoesSkipped.sum();
   }
 
   @Override

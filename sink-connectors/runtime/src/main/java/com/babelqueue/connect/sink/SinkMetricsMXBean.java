@@ -32,6 +32,9 @@ public interface SinkMetricsMXBean extends TaskStateMXBean {
   /** Retries and redrives that were skipped because they belong to another sink. */
   long getSkippedForOtherSinks();
 
+  /** Records that were skipped because a source with the same {@code bridge.name} wrote them. */
+  long getEchoesSkipped();
+
   /** Confirmed messages that had no subscriber, with {@code rabbitmq.unroutable=drop}. */
   long getUnrouted();
 

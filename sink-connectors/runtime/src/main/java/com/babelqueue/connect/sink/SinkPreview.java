@@ -65,6 +65,9 @@ public class SinkPreview {
           "skipped",
           "other_sink",
           "The record is a retry or redrive for the group " + other.group());
+    } else if (mapped instanceof MessageMappingResult.Echo) {
+      return Preview.outcome(
+          "skipped", "echo", "A source with the same bridge.name wrote this record");
     } else if (mapped instanceof MessageMappingResult.Aside) {
       return Preview.outcome(
           "skipped", "own_topic", "The sink writes its own retries or dead letters to this topic");

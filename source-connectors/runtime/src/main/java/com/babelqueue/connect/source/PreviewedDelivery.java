@@ -49,6 +49,10 @@ final class PreviewedDelivery {
   }
 
   Map<String, Object> outcome() {
+    if (mapper.isEcho(delivery)) {
+      return Preview.outcome(
+          "skipped", "echo", "A sink with the same bridge.name wrote this message");
+    }
     Map<String, Object> outcome = of(mapper.map(delivery));
     outcome.putAll(refusal);
     return outcome;

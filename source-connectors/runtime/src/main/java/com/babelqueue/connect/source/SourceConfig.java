@@ -430,7 +430,8 @@ public abstract class SourceConfig extends BridgeConfig {
             HeaderRenames.SETTING,
             HEADERS_METADATA,
             HEADERS_FORMAT,
-            ATTEMPTS_WRITE);
+            ATTEMPTS_WRITE,
+            BRIDGE_NAME);
   }
 
   /**

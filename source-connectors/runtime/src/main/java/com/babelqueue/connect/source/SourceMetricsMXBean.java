@@ -83,6 +83,12 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
   long getIdempotencyEvictions();
 
   /**
+   * Messages that were acknowledged without a record, because a sink with the same {@code
+   * bridge.name} wrote them.
+   */
+  long getEchoesSkipped();
+
+  /**
    * Redeliveries that exactly-once acknowledged without a second record, because their record was
    * in Kafka.
    */

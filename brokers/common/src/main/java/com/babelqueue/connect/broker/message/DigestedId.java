@@ -14,9 +14,12 @@ public final class DigestedId {
 
   /** The SHA-256 digest of a text: 64 lower-case hexadecimal digits. */
   public static String of(String id) {
+    return of(ExactText.bytes(id));
+  }
+
+  static String of(byte[] bytes) {
     try {
-      return HexFormat.of()
-          .formatHex(MessageDigest.getInstance("SHA-256").digest(ExactText.bytes(id)));
+      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("internal error: this JVM has no SHA-256", e);
     }

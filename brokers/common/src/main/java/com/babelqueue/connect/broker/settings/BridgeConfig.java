@@ -14,11 +14,13 @@ import com.babelqueue.connect.envelope.PoisonRecord;
 import com.babelqueue.connect.envelope.Refusal;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Range;
+import org.apache.kafka.common.config.ConfigException;
 
 /**
  * The base of source and sink configurations. This class defines the key, default and limits of
@@ -28,6 +30,18 @@ import org.apache.kafka.common.config.ConfigDef.Range;
 public abstract class BridgeConfig extends RotatableConfig {
   /** The key of a task's number; set by the connector, never by a user. */
   public static final String TASK_ID = "task.id";
+
+  protected static final Setting<String> BRIDGE_NAME =
+      Setting.text(
+              Keys.BRIDGE_NAME,
+              "",
+              ValueCheck.ofText("a name, or empty", BridgeConfig::checkBridgeName))
+          .low(
+              "Name of a two-way bridge",
+              "Stops messages from looping between a source and a sink that connect the same queues"
+                  + " and topics. Give both the same name: each then marks what it writes with the"
+                  + " header mq_bridge, and skips what the other wrote. If empty, nothing is marked"
+                  + " or skipped. See docs/two-way-bridge.md.");
 
   private static final Setting<Boolean> SDK_POISON =
       Setting.flag(Keys.POISON_SDK_FORMAT, false)
@@ -50,6 +64,13 @@ public abstract class BridgeConfig extends RotatableConfig {
   protected BridgeConfig(ConfigDef definition, Map<String, String> props) {
     super(definition, props, true);
     this.connectorName = props.getOrDefault("name", "unnamed");
+  }
+
+  private static void checkBridgeName(String key, String name) {
+    if (!name.matches("[\\w.-]{0,64}")) {
+      throw new ConfigException(
+          key, name, "may have up to 64 ASCII letters, digits, dots, underscores and hyphens");
+    }
   }
 
   protected static Setting<Integer> inFlightMessagesSetting(String doc) {
@@ -99,6 +120,11 @@ public abstract class BridgeConfig extends RotatableConfig {
   /** The number of the task; 0 for the connector itself. */
   public final int taskId() {
     return Integer.parseInt(originalsStrings().getOrDefault(TASK_ID, "0"));
+  }
+
+  /** Returns the name of the connector's two-way bridge; empty if it belongs to none. */
+  public final String bridgeName() {
+    return Objects.requireNonNullElse(BRIDGE_NAME.of(this), "");
   }
 
   public final MessageFormat messageFormat() {

@@ -104,4 +104,21 @@ class BrokerDemandsTest {
   void refusesNothingElse(String words) {
     assertThat(refusals(words)).isEmpty();
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "RedisSink, true",
+    "RedisSink redis.frame.enabled=envelopes, true",
+    "RedisSink redis.frame.enabled=true, false",
+    "RedisSink redis.queue.type=stream, false",
+    "RedisSource, false",
+    "RedisSource redis.frame.enabled=false, true",
+    "RedisSource redis.laravel=true, true",
+    "RabbitMqSink, false"
+  })
+  void refusesABridgeWhoseMarkAListWouldLose(String words, boolean refused) {
+    assertThat(refusals(words + " message.format=babelqueue bridge.name=move"))
+        .hasSize(refused ? 1 : 0)
+        .allMatch(finding -> finding.setting().equals(Keys.BRIDGE_NAME));
+  }
 }

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.broker.sqs;
 
+import com.babelqueue.connect.broker.message.BridgeMark;
 import com.babelqueue.connect.broker.message.CarrierHeaders;
 import com.babelqueue.connect.envelope.ContractHeaders;
 import java.util.regex.Pattern;
@@ -8,6 +9,8 @@ import java.util.regex.Pattern;
 enum AttributeRank {
   /** Without this header, a consumer of envelopes would repeat side effects in a replay. */
   REPLAY_BYPASS,
+  /** Without this header, the message would return to Kafka. */
+  BRIDGE_MARK,
   /** The application's headers, including its framework's, such as Spring's {@code __TypeId__}. */
   OWN,
   /** W3C trace context, which most tracers read. */
@@ -27,6 +30,9 @@ enum AttributeRank {
   static AttributeRank of(String header) {
     if (header.equals(ContractHeaders.REPLAY_BYPASS)) {
       return REPLAY_BYPASS;
+    }
+    if (header.equals(BridgeMark.HEADER)) {
+      return BRIDGE_MARK;
     }
     if (header.equals(ContractHeaders.TRACEPARENT) || header.equals(ContractHeaders.TRACESTATE)) {
       return TRACE_CONTEXT;

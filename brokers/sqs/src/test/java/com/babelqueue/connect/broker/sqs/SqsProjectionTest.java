@@ -41,6 +41,16 @@ class SqsProjectionTest {
   }
 
   @Test
+  void aBridgesMarkGetsAnAttributeBeforeOwnHeaders() {
+    List<NativeHeader> headers =
+        Stream.of("a", "b", "c", "d", "mq_bridge")
+            .map(name -> new NativeHeader(name, "1"))
+            .toList();
+
+    assertThat(SqsProjection.of(FULL, headers).attributes()).hasSize(10).containsKey("mq_bridge");
+  }
+
+  @Test
   void whatTheBodyLacksIsLeftOut() {
     Envelope bare =
         envelope(

@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.kafka.CarriedRecord;
 import com.babelqueue.connect.broker.kafka.RetryTiers;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
+import com.babelqueue.connect.broker.message.BridgeMark;
 import com.babelqueue.connect.envelope.AsciiWhitespace;
 import com.babelqueue.connect.envelope.ContractHeaders;
 import com.babelqueue.connect.logging.ConnectErrors;
@@ -74,6 +75,8 @@ final class Reinjection {
       target = owner.topic();
     }
     carried.drop(ContractHeaders.DELAY).drop(ContractHeaders.ORIGINAL_TOPIC);
+    // A retry is a new delivery, which no sink may take for the record that a source wrote.
+    carried.drop(BridgeMark.HEADER);
     return new Decision(due(record, parked), carried.to(target));
   }
 

@@ -189,6 +189,16 @@ class RedriveTest {
             "bq-replay-bypass=1");
   }
 
+  @Test
+  void aRedriveLosesTheMarkThatWouldMakeASinkSkipIt() throws Exception {
+    redrive(
+        auto(reasons()),
+        new RedriveTarget("", Set.of(), false, RedriveTime.AUTO, false),
+        parcel(0, "plain").header("mq_bridge", "v1;a;b;c").header("tenant", "a"));
+
+    assertThat(headers(0)).containsExactly("tenant=a");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "AUTO, PT59M, PT0S",

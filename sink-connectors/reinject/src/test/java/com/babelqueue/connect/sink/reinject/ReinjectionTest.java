@@ -35,6 +35,12 @@ class ReinjectionTest {
   }
 
   @Test
+  void aRetryLosesTheMarkThatWouldMakeASinkSkipIt() {
+    assertThat(written(Parcel.at("orders.retry.1", 0, 1).header("mq_bridge", "v1;a;b;c")).headers())
+        .isEmpty();
+  }
+
+  @Test
   void nullAndEmptyAreKeptApart() {
     ProducerRecord<byte[], byte[]> without =
         written(Parcel.at("orders.retry.1", 0, 1).value((byte[]) null));

@@ -9,8 +9,6 @@ import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.sink.SinkConfig;
 import java.util.concurrent.Future;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
@@ -36,23 +34,9 @@ final class ConsumedRecords implements ErrantRecordHandler {
 
   @Override
   public Future<?> take(ErrantRecord errant) {
-    ConsumerRecord<?, ?> consumed = consumed(errant);
-    ConnectHeaders headers = new ConnectHeaders();
-    consumed.headers().forEach(header -> headers.addBytes(header.key(), header.value()));
-    SinkRecord record =
-        errant
-            .record()
-            .newRecord(
-                consumed.topic(),
-                consumed.partition(),
-                null,
-                consumed.key(),
-                null,
-                consumed.value(),
-                consumed.timestamp(),
-                headers);
+    SinkRecord record = consumed(errant);
     Envelope envelope =
-        errant.envelope() != null && consumed.value() instanceof byte[] body
+        errant.envelope() != null && record.value() instanceof byte[] body
             ? scanner.scan(body)
             : null;
     if (envelope == null || envelope.refusal() != null) {
@@ -60,14 +44,14 @@ final class ConsumedRecords implements ErrantRecordHandler {
     }
     int attempts =
         AttemptsRule.KAFKA.reconcile(
-            envelope.attempts(), HeaderText.last(headers, ContractHeaders.ATTEMPTS));
+            envelope.attempts(), HeaderText.last(record.headers(), ContractHeaders.ATTEMPTS));
     return topic.take(
         new ErrantRecord(record, errant.origin(), envelope, attempts, errant.error()));
   }
 
-  private static ConsumerRecord<?, ?> consumed(ErrantRecord errant) {
+  private static SinkRecord consumed(ErrantRecord errant) {
     try {
-      return WorkerRecords.consumed(errant.record());
+      return WorkerRecords.unconverted(errant.record());
     } catch (ReflectiveOperationException | ClassCastException e) {
       throw ConnectErrors.fatal(
           "The record at "

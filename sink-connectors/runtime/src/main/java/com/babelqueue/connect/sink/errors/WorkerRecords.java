@@ -7,14 +7,31 @@ import java.lang.reflect.Method;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
  * Accesses the consumed record that a worker keeps inside a sink's record for its own dead-letter
  * queue, in a class outside Connect's API (CONNECT-29). Uses only public members. Stateless.
  */
-final class WorkerRecords {
+public final class WorkerRecords {
   private WorkerRecords() {}
+
+  /** Returns a copy with the consumed topic, timestamp and bytes. */
+  public static SinkRecord unconverted(SinkRecord record) throws ReflectiveOperationException {
+    ConsumerRecord<?, ?> consumed = consumed(record);
+    ConnectHeaders headers = new ConnectHeaders();
+    consumed.headers().forEach(header -> headers.addBytes(header.key(), header.value()));
+    return record.newRecord(
+        consumed.topic(),
+        consumed.partition(),
+        null,
+        consumed.key(),
+        null,
+        consumed.value(),
+        consumed.timestamp(),
+        headers);
+  }
 
   /** Returns the record as it was before the converters and transforms. */
   static ConsumerRecord<?, ?> consumed(SinkRecord record) throws ReflectiveOperationException {

@@ -51,6 +51,7 @@ public final class MessageMapper {
   private final JsonStyle style;
   private final EnvelopeScanner scanner;
   private final HeadMapper head;
+  private final SinkMarks marks;
   private final MissingGroups missingGroups = new MissingGroups();
   private final NameTemplate destination;
   private final @Nullable NameTemplate route;
@@ -73,6 +74,7 @@ public final class MessageMapper {
     this.style = JsonStyle.SETTING.of(config);
     this.scanner = MessageFormat.scanner(config);
     this.head = new HeadMapper(config);
+    this.marks = new SinkMarks(config);
     this.destination = config.destination();
     this.route = config.route();
     this.delayTemplate = MessageDelay.template(config);
@@ -119,6 +121,9 @@ public final class MessageMapper {
         ReturnAddress.parse(HeaderText.lastText(record.headers(), ContractHeaders.SINK));
     if (owner != null && config.leavesTo(owner, origin.partition().topic())) {
       return new MessageMappingResult.OfOtherSink(owner.group());
+    }
+    if (marks.isEcho(record)) {
+      return new MessageMappingResult.Echo();
     }
     if (record.value() == null) {
       return withoutValue(record, origin);
@@ -259,9 +264,10 @@ public final class MessageMapper {
     }
     RecordVariables ofGroups = variables.forGroups();
     Consumer<NameTemplate> noGroup = template -> missingGroups.warn(template, origin, ofGroups);
+    String routingKey = routingKey(variables);
     OutboundMessage.Builder message =
         OutboundMessage.to(target, body, origin)
-            .route(routingKey(variables))
+            .route(routingKey)
             .key(RecordKey.bytes(record))
             .delay(delay == 0 ? null : Duration.ofMillis(delay))
             .variables(variables)
@@ -273,7 +279,7 @@ public final class MessageMapper {
     if (envelope != null) {
       message.envelope(envelope, attempts);
     }
-    return new MessageMappingResult.Message(message.build());
+    return new MessageMappingResult.Message(marks.build(message, routingKey, record));
   }
 
   private @Nullable String routingKey(RecordVariables variables) {

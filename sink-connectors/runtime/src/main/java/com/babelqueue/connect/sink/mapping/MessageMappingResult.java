@@ -16,6 +16,9 @@ public sealed interface MessageMappingResult {
   /** The record is skipped because it is in one of the sink's {@link OwnTopics}. */
   record Aside() implements MessageMappingResult {}
 
+  /** The record is skipped because a source with the same {@code bridge.name} wrote it. */
+  record Echo() implements MessageMappingResult {}
+
   /**
    * The record can never be sent, and goes to the error handling.
    *

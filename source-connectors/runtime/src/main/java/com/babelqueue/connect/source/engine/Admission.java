@@ -39,7 +39,11 @@ final class Admission {
 
   /** Offers a message that was just received. Adds it to {@code mapped} if it has records now. */
   void offer(InFlightMessage message, List<InFlightMessage> mapped) {
-    redeliveries.offer(message, unwritten -> admit(unwritten, mapped));
+    // No offset lists an echo. Among redeliveries it would count as the first that Kafka lacks, and
+    // all later ones would be written again. So the redelivery check must not see it.
+    if (!mapping.skipsEcho(message)) {
+      redeliveries.offer(message, unwritten -> admit(unwritten, mapped));
+    }
   }
 
   /**

@@ -65,6 +65,16 @@ final class MessageMapping {
     this.metrics = metrics;
   }
 
+  /** Acknowledges a message that a sink of this bridge wrote; returns false for any other. */
+  boolean skipsEcho(InFlightMessage message) {
+    if (!mapper.isEcho(message.delivery())) {
+      return false;
+    }
+    metrics.echoesSkipped.increment();
+    settlements.accept(message);
+    return true;
+  }
+
   /** Maps a message for the first time. Adds it to {@code mapped} if it has records. */
   void map(InFlightMessage message, List<InFlightMessage> mapped) {
     if (!handoff.hasFailed()) {

@@ -38,6 +38,7 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   final LongAdder locksRenewed = new LongAdder();
   final LongAdder locksLost = new LongAdder();
 
+  final LongAdder echoesSkipped = new LongAdder();
   final LongAdder redeliveriesSkipped = new LongAdder();
   final LongAdder redeliveriesAssumed = new LongAdder();
   private final LongAdder forgottenMessages = new LongAdder();
@@ -257,6 +258,11 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   @Override
   public long getLocksLost() {
     return locksLost.sum();
+  }
+
+  @Override
+  public long getEchoesSkipped() {
+    return echoesSkipped.sum();
   }
 
   @Override

@@ -56,6 +56,7 @@ public final class RecordMapper implements RecordOrigin {
   private final boolean hasTransforms;
   private final TransformChain chain;
   private final RecordHeaders headers;
+  private final SourceMarks marks;
   private final TopicChoice topics;
   private final KeySource key;
   private final HeaderFormat keyFormat;
@@ -92,6 +93,7 @@ public final class RecordMapper implements RecordOrigin {
     this.binding = binding;
     this.clock = clock;
     this.headers = new RecordHeaders(config, binding);
+    this.marks = new SourceMarks(config);
     this.topics = new TopicChoice(config, states);
     this.key = new KeySource(config);
     this.keyFormat = config.keyFormat();
@@ -109,6 +111,11 @@ public final class RecordMapper implements RecordOrigin {
 
     this.values = new RecordValues(config);
     this.deadLetters = new DeadLetters(config, headers, topics, values, timestampClock);
+  }
+
+  /** Whether a sink of this source's bridge wrote the message, so that it needs no record. */
+  public boolean isEcho(Delivery delivery) {
+    return marks.isEcho(delivery);
   }
 
   /** Maps any delivery; an exception caused by the message becomes a poison result. */
@@ -316,7 +323,9 @@ public final class RecordMapper implements RecordOrigin {
   public List<SourceRecord> transformed(Delivery delivery, SourceRecord before, SourceRecord copy) {
     return PutAsideHeaders.areOf(copy)
         ? deadLetters.routed(ordinary(delivery), before.topic(), times.withRecentTime(copy))
-        : List.of(values.withoutBase64(before.value(), times.afterTransform(copy)));
+        : List.of(
+            marks.markCopy(
+                values.withoutBase64(before.value(), times.afterTransform(copy)), before));
   }
 
   @Override
@@ -362,7 +371,9 @@ public final class RecordMapper implements RecordOrigin {
       return poison(delivery, refusal);
     }
     return sized(
-        new MessageRecord(record, delivery, this), null, IdempotencyKeys.ofEnvelope(envelope.id()));
+        new MessageRecord(marks.mark(record, delivery), delivery, this),
+        null,
+        IdempotencyKeys.ofEnvelope(envelope.id()));
   }
 
   private RecordMappingResult poison(Delivery delivery, Poison poison) {
@@ -447,7 +458,7 @@ public final class RecordMapper implements RecordOrigin {
     }
     Object id = message.isRaw() ? message.head().properties().get(MessageProperty.ID) : null;
     return sized(
-        new MessageRecord(record, delivery, this),
+        new MessageRecord(marks.mark(record, delivery), delivery, this),
         null,
         IdempotencyKeys.ofMessage(delivery.queue(), null, id));
   }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class RecordTimes {
   private final TimestampSource source;
   private final long maxAheadMillis;
-  private final boolean hasTransforms;
+  private final boolean needsTimestamp;
   private final Clock clock;
   private final Clock timestampClock;
   private final RecordStamps stamps;
@@ -33,7 +33,8 @@ final class RecordTimes {
   RecordTimes(SourceConfig config, Clock clock, Clock timestampClock) {
     this.source = config.timestamp();
     this.maxAheadMillis = SourceConfig.TIMESTAMP_MAX_AHEAD.of(config);
-    this.hasTransforms = config.hasTransforms();
+    // A transform may need a timestamp, as InsertField and TimestampRouter do. A mark includes it.
+    this.needsTimestamp = config.hasTransforms() || !config.bridgeName().isEmpty();
     this.clock = clock;
     this.timestampClock = timestampClock;
     this.stamps = new RecordStamps(maxAheadMillis);
@@ -73,8 +74,7 @@ final class RecordTimes {
     if (own != null && own - clock.millis() <= maxAheadMillis) {
       return own;
     }
-    // A transform may need a timestamp, as InsertField and TimestampRouter do.
-    return hasTransforms ? timestampClock.millis() : null;
+    return needsTimestamp ? timestampClock.millis() : null;
   }
 
   /** Returns a transform's result, with a timestamp that {@code kafka.timestamp} allows. */

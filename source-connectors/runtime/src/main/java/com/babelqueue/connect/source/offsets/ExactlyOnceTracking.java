@@ -200,6 +200,10 @@ final class ExactlyOnceTracking implements DeliveryTracking {
 
   @Override
   public void settled(TrackedDelivery message, boolean forGood) {
+    if (message.recorded == null) {
+      // An echo is acknowledged without being tracked.
+      return;
+    }
     QueueOffset queue = queue(message);
     queue.settled(recorded(message), message, forGood);
 

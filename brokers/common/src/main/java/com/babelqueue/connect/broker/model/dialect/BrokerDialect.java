@@ -303,6 +303,14 @@ public interface BrokerDialect {
     return List.of();
   }
 
+  /**
+   * Whether a connector binds its queues so that they may get what a sink sends for a topic to its
+   * exchange.
+   */
+  default boolean bindsTo(ConnectorSettings connector, ConnectorSettings sink, String topic) {
+    return false;
+  }
+
   // Headers.
 
   /**
@@ -337,6 +345,14 @@ public interface BrokerDialect {
   /** Whether the metadata shows a message that was sent straight to its queue, without a route. */
   default boolean isSentDirectly(List<NativeHeader> metadata) {
     return false;
+  }
+
+  /**
+   * Returns where a message was sent: a queue, or an exchange and a routing key. Empty if the
+   * metadata does not say.
+   */
+  default List<String> destinationIn(List<NativeHeader> metadata) {
+    return List.of();
   }
 
   /** Returns the other headers that describe one delivery, and would be false on the next. */

@@ -15,13 +15,17 @@ import static com.babelqueue.connect.broker.message.MessageProperty.TYPE;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.config.AllowedNames;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** RabbitMQ's queues and streams, over AMQP 0-9-1. */
 public record RabbitMqDialect() implements BrokerDialect {
@@ -137,6 +141,47 @@ public record RabbitMqDialect() implements BrokerDialect {
   }
 
   @Override
+  public boolean bindsTo(ConnectorSettings connector, ConnectorSettings sink, String topic) {
+    String exchange = sink.text(exchangeKey()).replace("${topic}", topic);
+    String key = sink.text(routingKey()).replace("${topic}", topic);
+    String allowedKey = routingKey() + AllowedNames.SUFFIX;
+    List<String> keys =
+        key.contains("${") && sink.has(allowedKey)
+            ? sink.list(allowedKey).stream().map(allowed -> allowed.replace("*", "${}")).toList()
+            : List.of(key);
+    for (String binding : connector.list(BINDINGS_KEY)) {
+      String[] parts = binding.split("=", 2);
+      String pattern = parts.length == 1 ? "" : parts[1].strip();
+      if (parts[0].strip().equals(exchange)
+          && keys.stream().anyMatch(sent -> mayMatch(pattern, sent))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Whether a binding's key may match a routing key, of which only the text before the first
+   * variable is known. A binding without a key is taken for that of a fanout exchange.
+   */
+  private static boolean mayMatch(String binding, String routingKey) {
+    StringBuilder regex = new StringBuilder();
+    for (String word : (binding.isEmpty() ? "#" : binding).split("\\.", -1)) {
+      regex.append(
+          switch (word) {
+            case "#" -> "(?:\\..*)?";
+            case "*" -> "\\.[^.]*";
+            default -> "\\." + Pattern.quote(word);
+          });
+    }
+    int variable = routingKey.indexOf("${");
+    Matcher known =
+        Pattern.compile(regex.toString())
+            .matcher("." + (variable < 0 ? routingKey : routingKey.substring(0, variable)));
+    return known.matches() || (variable >= 0 && known.hitEnd());
+  }
+
+  @Override
   public Set<String> metadataHeaders() {
     return HeaderNames.of(
         "rabbitmq.",
@@ -163,6 +208,13 @@ public record RabbitMqDialect() implements BrokerDialect {
   public boolean isSentDirectly(List<NativeHeader> metadata) {
     // The default exchange is no route, since its routing key is just the queue's name.
     return "".equals(NativeHeader.valueOf(metadata, EXCHANGE_HEADER));
+  }
+
+  @Override
+  public List<String> destinationIn(List<NativeHeader> metadata) {
+    String exchange = Objects.toString(NativeHeader.valueOf(metadata, EXCHANGE_HEADER), "");
+    String key = Objects.toString(NativeHeader.valueOf(metadata, groupHeader()), "");
+    return exchange.isEmpty() ? List.of(key) : List.of(exchange, key);
   }
 
   @Override

@@ -4,6 +4,7 @@ import static com.babelqueue.connect.broker.model.dialect.RedisDialect.PUSH_KEY;
 import static com.babelqueue.connect.broker.model.dialect.RedisDialect.SINK_FRAME_KEY;
 
 import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.model.dialect.RedisDialect;
 import com.babelqueue.connect.broker.rules.Demand;
 import com.babelqueue.connect.broker.rules.Finding;
@@ -64,6 +65,30 @@ final class RedisRules implements DialectRules {
             + " frames every message that has headers. false frames none, and drops the headers."
             + " envelopes frames only BabelQueue envelopes, and drops the headers of other messages."
             + " A sink that has run without the setting used envelopes");
+  }
+
+  /** Refuses a bridge whose mark a list would lose. */
+  @Override
+  public List<Finding> wrongChoices(ConnectorSettings settings) {
+    if (!settings.has(Keys.BRIDGE_NAME) || !REDIS.usesLists(settings)) {
+      return List.of();
+    } else if (settings.is(RedisDialect.LARAVEL_KEY, "true")) {
+      return List.of(
+          Finding.refusal(
+              Keys.BRIDGE_NAME,
+              "bridge.name marks messages with a header, and Laravel's jobs have no headers",
+              "remove bridge.name, and use a different list for each direction"));
+    }
+    boolean bare =
+        settings.is(SINK_FRAME_KEY, "false")
+            || (!settings.isSource() && settings.is(SINK_FRAME_KEY, "", "envelopes"));
+    return bare
+        ? List.of(
+            Finding.refusal(
+                Keys.BRIDGE_NAME,
+                "bridge.name marks messages with a header, which a list element keeps only in a frame",
+                "set redis.frame.enabled=true, or remove bridge.name and use a different list for each direction"))
+        : List.of();
   }
 
   @Override

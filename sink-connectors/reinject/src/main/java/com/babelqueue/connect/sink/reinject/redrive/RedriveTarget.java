@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.kafka.CarriedRecord;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
+import com.babelqueue.connect.broker.message.BridgeMark;
 import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.envelope.ContractHeaders;
 import com.babelqueue.connect.envelope.DeadLetterHeaders;
@@ -37,6 +38,7 @@ public record RedriveTarget(
           ContractHeaders.DELAY,
           ContractHeaders.ORIGINAL_TOPIC,
           ContractHeaders.SINK,
+          BridgeMark.HEADER,
           ContractHeaders.REPLAY_BYPASS);
 
   /**
