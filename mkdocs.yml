@@ -49,6 +49,7 @@ nav:
       - Quickstart: quickstart.md
       - Concepts: concepts.md
       - Install: install.md
+      - Move a team to Kafka, and back: move-team.md
       - Switch from another connector: migration.md
       - Support matrix: support.md
       - Limitations: limitations.md
