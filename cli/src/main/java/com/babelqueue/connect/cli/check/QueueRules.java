@@ -54,6 +54,11 @@ final class QueueRules {
         .toList();
   }
 
+  /** Notes what the workers of a source's queues lose in Kafka. */
+  List<Finding> ofArguments() {
+    return connector.isSource() ? ArgumentRules.of(settings, queues) : List.of();
+  }
+
   /**
    * Warns if a source's queues already have consumers, unless those may be this Connect cluster's
    * tasks.

@@ -2,10 +2,12 @@ package com.babelqueue.connect.broker.artemis;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.survey.QueueFacts;
+import com.babelqueue.connect.broker.survey.QueueFacts.Effect;
 import com.babelqueue.connect.broker.survey.QueueFacts.State;
 import com.babelqueue.connect.broker.survey.QueueFacts.Subscription;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import jakarta.jms.JMSException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -34,8 +36,18 @@ public record ArtemisSurvey(RoutingType type, @Nullable String subscription, Str
       noteOtherNodes(connections.settings(), survey);
       try (ManagementLookup lookup = ManagementLookup.open(connection)) {
         List<String> plain = lookup.preloadNamed(names);
+        List<String> addresses = new ArrayList<>();
         for (int i = 0; i < names.size(); i++) {
-          survey.add(describe(names.get(i), lookup.resolve(plain.get(i)), lookup));
+          DestinationName name = lookup.resolve(plain.get(i));
+          addresses.add(name.address());
+          survey.add(describe(names.get(i), name, lookup));
+        }
+        List<Long> delays = lookup.expiryDelays(addresses);
+        for (int i = 0; i < names.size(); i++) {
+          if (delays.get(i) >= 0) {
+            String setting = "expiry-delay=" + delays.get(i);
+            survey.update(names.get(i), queue -> queue.addArgument(Effect.TIME_TO_LIVE, setting));
+          }
         }
         survey.suggest(
             ManagementClient.ADDRESS,
@@ -91,6 +103,7 @@ public record ArtemisSurvey(RoutingType type, @Nullable String subscription, Str
     QueueFacts facts = new QueueFacts(written, State.EXISTS);
     facts.waiting = queue.waiting();
     facts.consumers = queue.consumers();
+    queue.addArgumentsTo(facts);
     if (!selector.isEmpty()) {
       facts.independentConsumers = true;
       facts.reason = "the source takes only messages that match its selector";

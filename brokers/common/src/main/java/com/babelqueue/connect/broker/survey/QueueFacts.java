@@ -31,6 +31,27 @@ public final class QueueFacts {
     SKIPPED
   }
 
+  /** What a queue does for its consumers that a Kafka topic does not. */
+  public enum Effect {
+    @JsonProperty("priorities")
+    PRIORITIES,
+    @JsonProperty("time_to_live")
+    TIME_TO_LIVE,
+    @JsonProperty("queue_order")
+    QUEUE_ORDER,
+    @JsonProperty("group_order")
+    GROUP_ORDER,
+    @JsonProperty("last_value")
+    LAST_VALUE
+  }
+
+  /**
+   * A setting of a queue.
+   *
+   * @param setting in the broker's own words, such as {@code x-max-priority=10}
+   */
+  public record Argument(Effect effect, String setting) {}
+
   /** The name as the settings or the broker's queue list spell it. */
   public final String name;
 
@@ -71,6 +92,9 @@ public final class QueueFacts {
 
   public @Nullable String schema;
 
+  /** The settings of the queue whose effect a Kafka topic lacks, as far as they were seen. */
+  public @Nullable List<Argument> arguments;
+
   public @Nullable List<Subscription> subscriptions;
 
   /** How many subscriptions were cut from {@link #subscriptions}. */
@@ -80,6 +104,14 @@ public final class QueueFacts {
       @JsonProperty("name") String name, @JsonProperty("state") @Nullable State state) {
     this.name = name;
     this.state = state;
+  }
+
+  public Stream<Argument> knownArguments() {
+    return arguments == null ? Stream.empty() : arguments.stream();
+  }
+
+  public void addArgument(Effect effect, String setting) {
+    arguments = Stream.concat(knownArguments(), Stream.of(new Argument(effect, setting))).toList();
   }
 
   public Stream<Subscription> knownSubscriptions() {

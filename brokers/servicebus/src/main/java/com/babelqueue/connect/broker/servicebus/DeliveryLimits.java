@@ -4,6 +4,7 @@ import com.azure.messaging.servicebus.administration.ServiceBusAdministrationAsy
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +20,9 @@ import reactor.core.scheduler.Schedulers;
  */
 public final class DeliveryLimits {
   private static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE);
+
+  /** The days in .NET's largest TimeSpan, by which Service Bus says that messages never expire. */
+  private static final long UNLIMITED_DAYS = 10_675_199;
 
   /** Stands for a default time to live that was not looked up, and so may be any. */
   private static final Duration UNKNOWN = Duration.ZERO;
@@ -64,6 +68,13 @@ public final class DeliveryLimits {
   public boolean isTimeToLiveOfProducer(EntityPath entity, long millis) {
     waits.computeIfAbsent(entity, this::lookUp).join();
     return millis < limits.getOrDefault(entity, DEFAULT).timeToLive().toMillis();
+  }
+
+  /** Waits for an entity's default time to live; empty if it has none, or if that is unknown. */
+  public Optional<Duration> timeToLive(EntityPath entity) {
+    waits.computeIfAbsent(entity, this::lookUp).join();
+    return Optional.of(limits.getOrDefault(entity, DEFAULT).timeToLive())
+        .filter(time -> !time.equals(UNKNOWN) && time.toDays() < UNLIMITED_DAYS);
   }
 
   private synchronized CompletableFuture<?> lookUp(EntityPath entity) {

@@ -3,6 +3,7 @@ package com.babelqueue.connect.broker.sqs;
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.client.ParallelCalls;
 import com.babelqueue.connect.broker.survey.QueueFacts;
+import com.babelqueue.connect.broker.survey.QueueFacts.Effect;
 import com.babelqueue.connect.broker.survey.QueueFacts.State;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import java.time.Duration;
@@ -80,9 +81,10 @@ public final class SqsQueues {
               "message counts (needs sqs:GetQueueAttributes)",
               () -> {
                 SqsQueue queue = SqsQueue.parse(setting, name);
-                Map<QueueAttributeName, String> counts = counts(queue);
+                Map<QueueAttributeName, String> attributes =
+                    attributesIfAllowed(queue, QueueAttributeName.ALL);
                 QueueFacts facts = new QueueFacts(name, null);
-                if (!counts.isEmpty() || find(queue).isPresent()) {
+                if (!attributes.isEmpty() || find(queue).isPresent()) {
                   facts.state = State.EXISTS;
                 } else if (isSurelyMissing(queue)) {
                   facts.state = State.MISSING;
@@ -90,12 +92,25 @@ public final class SqsQueues {
                   survey.unseen(
                       "whether a queue is missing or forbidden, since SQS gives the same error for both");
                 }
-                facts.waiting = count(counts, VISIBLE);
-                facts.inFlight = count(counts, IN_FLIGHT);
+                facts.waiting = count(attributes, VISIBLE);
+                facts.inFlight = count(attributes, IN_FLIGHT);
+                addArguments(queue, attributes, facts);
                 survey.add(facts);
               });
           return name;
         });
+  }
+
+  private static void addArguments(
+      SqsQueue queue, Map<QueueAttributeName, String> attributes, QueueFacts facts) {
+    if (queue.fifo()) {
+      facts.addArgument(Effect.GROUP_ORDER, "FifoQueue=true");
+    }
+    // Every queue has a retention. One below the default was chosen to expire messages.
+    Long retention = count(attributes, QueueAttributeName.MESSAGE_RETENTION_PERIOD);
+    if (retention != null && retention < Long.parseLong(DEFAULT_RETENTION_SECONDS)) {
+      facts.addArgument(Effect.TIME_TO_LIVE, "MessageRetentionPeriod=" + retention);
+    }
   }
 
   /**
@@ -144,7 +159,7 @@ public final class SqsQueues {
    * forbidden.
    */
   public Optional<Long> depth(SqsQueue queue) throws BrokerException {
-    return Optional.ofNullable(count(counts(queue), VISIBLE));
+    return Optional.ofNullable(count(attributesIfAllowed(queue, VISIBLE, IN_FLIGHT), VISIBLE));
   }
 
   private static @Nullable Long count(
@@ -152,11 +167,12 @@ public final class SqsQueues {
     return counts.containsKey(name) ? Long.valueOf(counts.get(name)) : null;
   }
 
-  private Map<QueueAttributeName, String> counts(SqsQueue queue) throws BrokerException {
+  /** Returns these attributes of a queue; none if the queue is missing or forbidden. */
+  private Map<QueueAttributeName, String> attributesIfAllowed(
+      SqsQueue queue, QueueAttributeName... names) throws BrokerException {
     try {
       String url = queue.url() == null ? lookUp(queue) : queue.url();
-      return sqs.getQueueAttributes(
-              request -> request.queueUrl(url).attributeNames(VISIBLE, IN_FLIGHT))
+      return sqs.getQueueAttributes(request -> request.queueUrl(url).attributeNames(names))
           .attributes();
     } catch (SdkException e) {
       BrokerException failure = failures.of("counting the messages of queue " + queue.name(), e);

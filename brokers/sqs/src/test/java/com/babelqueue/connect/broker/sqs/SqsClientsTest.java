@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.survey.QueueFacts;
 import com.babelqueue.connect.broker.survey.QueueFacts.State;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.harness.LogCapture;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -113,6 +115,34 @@ class SqsClientsTest {
 
     assertThat(survey.result().used().map(queue -> queue.state)).containsExactly(expected);
     assertThat(survey.result().unseen()).hasSize(expected == null ? 1 : 0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "orders, 345600, ''",
+    "orders, 600, TIME_TO_LIVE MessageRetentionPeriod=600",
+    "orders.fifo, 1209600, GROUP_ORDER FifoQueue=true"
+  })
+  void describesTheAttributesWhoseEffectKafkaLacks(String name, int retention, String expected)
+      throws BrokerException {
+    QueueSurvey survey = new QueueSurvey();
+    try (ScriptedAws aws = ScriptedAws.accepting();
+        SqsClients clients = open(aws.address())) {
+      aws.next(1, 200, "{\"QueueUrl\":\"http://sqs/1/" + name + "\"}", Map.of());
+      aws.next(
+          1, 200, "{\"Attributes\":{\"MessageRetentionPeriod\":\"" + retention + "\"}}", Map.of());
+
+      clients.queues().describe(List.of(name), Settings.QUEUES, survey);
+    }
+
+    assertThat(
+            survey
+                .result()
+                .used()
+                .flatMap(QueueFacts::knownArguments)
+                .map(argument -> argument.effect() + " " + argument.setting())
+                .collect(Collectors.joining()))
+        .isEqualTo(expected);
   }
 
   @Test

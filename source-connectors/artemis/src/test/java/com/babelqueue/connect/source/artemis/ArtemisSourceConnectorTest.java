@@ -2,6 +2,8 @@ package com.babelqueue.connect.source.artemis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.broker.survey.QueueFacts.Argument;
+import com.babelqueue.connect.broker.survey.QueueFacts.Effect;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.harness.ClientTimeouts;
@@ -113,6 +115,31 @@ class ArtemisSourceConnectorTest {
         .hasSize(notes)
         .allMatch(line -> line.contains("other active nodes"))
         .isEqualTo(withoutMatches.result().unseen());
+  }
+
+  @Test
+  void aDescriptionHasTheSettingsWhoseEffectKafkaLacks() throws Exception {
+    broker.createQueue(
+        "prices", "prices", "ANYCAST", Map.of("exclusive", true, "last-value-key", "symbol"));
+    broker.configure("prices", Map.of("expiryDelay", 60_000));
+    broker.createQueue("single", "single", "ANYCAST", Map.of("max-consumers", 1));
+    QueueSurvey survey = new QueueSurvey();
+
+    new ArtemisSourceConnector()
+        .describeQueues(
+            new ArtemisSourceConfig(
+                ClientTimeouts.generous(
+                    ConnectFixture.sourceSettings(broker, "orders,prices,single", "orders"))),
+            survey);
+
+    assertThat(survey.result().used().map(queue -> queue.knownArguments().toList()))
+        .containsExactly(
+            List.of(),
+            List.of(
+                new Argument(Effect.QUEUE_ORDER, "exclusive=true"),
+                new Argument(Effect.LAST_VALUE, "last-value-key=symbol"),
+                new Argument(Effect.TIME_TO_LIVE, "expiry-delay=60000")),
+            List.of(new Argument(Effect.QUEUE_ORDER, "max-consumers=1")));
   }
 
   private static List<String> blamed(String... pairs) {

@@ -2,6 +2,8 @@ package com.babelqueue.connect.source.rabbitmq;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.rabbitmq.RabbitMqFailures;
+import com.babelqueue.connect.broker.survey.QueueFacts;
+import com.babelqueue.connect.broker.survey.QueueFacts.Effect;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ShutdownSignalException;
@@ -31,17 +33,23 @@ import org.jspecify.annotations.Nullable;
  * @param complete whether {@code singleActiveConsumer} was seen. RabbitMQ cuts a refusal at 255
  *     bytes, which hides a long value and all properties after it
  * @param deliveryLimit a quorum queue's {@code x-delivery-limit}; null for none
+ * @param maxPriority a classic queue's {@code x-max-priority}; null for none
+ * @param messageTtl the {@code x-message-ttl}; null for none
  */
 record QueueProperties(
     boolean autoDelete,
     boolean deadLetters,
     boolean singleActiveConsumer,
     boolean complete,
-    @Nullable Long deliveryLimit) {
+    @Nullable Long deliveryLimit,
+    @Nullable String maxPriority,
+    @Nullable String messageTtl) {
   static final String DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange";
 
   static final String SINGLE_ACTIVE_CONSUMER = "x-single-active-consumer";
 
+  private static final String MAX_PRIORITY = "x-max-priority";
+  private static final String MESSAGE_TTL = "x-message-ttl";
   private static final String AUTO_DELETE = "auto_delete";
   private static final String DURABLE = "durable";
 
@@ -59,7 +67,7 @@ record QueueProperties(
    * Probes a queue's properties.
    *
    * @param connection open; each probe uses a new channel, since the refusal closes it
-   * @param quorum whether to read the delivery limit too
+   * @param quorum whether to read the delivery limit and time to live of a quorum queue too
    * @return empty if the broker does not reveal them, as when the user may not declare the queue
    * @throws BrokerException on an outage
    */
@@ -120,7 +128,22 @@ record QueueProperties(
         known.containsKey(SINGLE_ACTIVE_CONSUMER),
         typed(DeliveryLimit.ARGUMENT, known.get(DeliveryLimit.ARGUMENT)) instanceof Long limit
             ? limit
-            : null);
+            : null,
+        known.get(MAX_PRIORITY),
+        known.get(MESSAGE_TTL));
+  }
+
+  /** Adds the arguments whose effect a Kafka topic lacks. */
+  void addTo(QueueFacts queue) {
+    if (maxPriority != null) {
+      queue.addArgument(Effect.PRIORITIES, MAX_PRIORITY + "=" + maxPriority);
+    }
+    if (messageTtl != null) {
+      queue.addArgument(Effect.TIME_TO_LIVE, MESSAGE_TTL + "=" + messageTtl);
+    }
+    if (singleActiveConsumer) {
+      queue.addArgument(Effect.QUEUE_ORDER, SINGLE_ACTIVE_CONSUMER + "=true");
+    }
   }
 
   /** Whether the broker is RabbitMQ, even under a custom product name. */

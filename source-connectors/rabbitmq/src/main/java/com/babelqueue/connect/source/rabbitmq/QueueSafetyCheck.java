@@ -169,16 +169,17 @@ final class QueueSafetyCheck {
                 .formatted(DEAD_LETTER_EXCHANGE, RabbitMqSourceConfig.DEAD_LETTERS_BY_POLICY)));
   }
 
-  /** Notes in the survey which properties of these existing queues the broker does not reveal. */
+  /** Adds the arguments of these existing queues to the survey, and notes which are hidden. */
   void describe(List<String> queues, QueueSurvey survey) throws BrokerException {
-    List<Kind> kinds = ask(queues, this::kindIfHidden).stream().flatMap(Optional::stream).toList();
+    List<Kind> kinds =
+        ask(queues, queue -> describe(queue, survey)).stream().flatMap(Optional::stream).toList();
     if (kinds.contains(Kind.TRUNCATED)) {
       survey.unseen(
           "some arguments of a queue, such as a single active consumer, so a standby may take over (RabbitMQ cuts its response at 255 bytes; shorten the queue's name or its dead-letter arguments)");
     }
     if (kinds.stream().anyMatch(kind -> kind != Kind.TRUNCATED)) {
       survey.unseen(
-          "whether a queue has a single active consumer"
+          "whether a queue has priorities, a time to live or a single active consumer"
               + (drops() || kinds.contains(Kind.QUORUM)
                   ? ", or a dead-letter exchange, without which RabbitMQ can drop messages"
                   : "")
@@ -190,17 +191,20 @@ final class QueueSafetyCheck {
   }
 
   /**
-   * Returns a queue's kind if its properties are hidden; empty if they are visible, or the task
-   * skips the queue.
+   * Adds a queue's visible arguments to the survey.
+   *
+   * @return the queue's kind if properties are hidden; empty if all are visible, or the task skips
+   *     the queue
    */
-  private Optional<Kind> kindIfHidden(String queue) throws BrokerException {
-    if (QueueProperties.of(queue, false, connection, failures)
-        .filter(QueueProperties::complete)
-        .isPresent()) {
-      return Optional.empty();
-    }
+  private Optional<Kind> describe(String queue, QueueSurvey survey) throws BrokerException {
     try {
       Kind kind = requireReadable(queue);
+      Optional<QueueProperties> properties =
+          QueueProperties.of(queue, kind == Kind.QUORUM, connection, failures);
+      properties.ifPresent(seen -> survey.update(queue, seen::addTo));
+      if (properties.filter(QueueProperties::complete).isPresent()) {
+        return Optional.empty();
+      }
       return Optional.of(
           QueueProperties.mayProbe(queue, connection, failures) ? Kind.TRUNCATED : kind);
     } catch (BrokerException e) {

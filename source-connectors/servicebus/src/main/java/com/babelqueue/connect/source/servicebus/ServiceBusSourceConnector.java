@@ -2,11 +2,13 @@ package com.babelqueue.connect.source.servicebus;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.definition.ConfigErrors;
+import com.babelqueue.connect.broker.servicebus.DeliveryLimits;
 import com.babelqueue.connect.broker.servicebus.EntityCounts;
 import com.babelqueue.connect.broker.servicebus.EntityPath;
 import com.babelqueue.connect.broker.servicebus.ServiceBusClients;
 import com.babelqueue.connect.broker.servicebus.ServiceBusSettings;
 import com.babelqueue.connect.broker.survey.QueueFacts;
+import com.babelqueue.connect.broker.survey.QueueFacts.Effect;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.source.BridgeSourceConnector;
 import com.babelqueue.connect.source.DepthCheck;
@@ -122,9 +124,24 @@ public final class ServiceBusSourceConnector extends BridgeSourceConnector {
     // Validation has already confirmed that the queues exist, and whether they have sessions.
     config.queues().forEach(name -> survey.add(new QueueFacts(name, QueueFacts.State.EXISTS)));
     if (config.sessionsEnabled()) {
-      config.queues().forEach(name -> survey.update(name, queue -> queue.sessions = true));
+      for (String name : config.queues()) {
+        survey.update(
+            name,
+            queue -> {
+              queue.sessions = true;
+              queue.addArgument(Effect.GROUP_ORDER, "RequiresSession=true");
+            });
+      }
     }
     EntityCounts.describe(config.settings(), config.queues(), false, survey);
+    DeliveryLimits limits = new DeliveryLimits(config.settings());
+    for (String name : config.queues()) {
+      limits
+          .timeToLive(EntityPath.parse(ServiceBusSourceConfig.QUEUES.key(), name))
+          .map(time -> "DefaultMessageTimeToLive=" + time)
+          .ifPresent(setting ->
+              survey.update(name, queue -> queue.addArgument(Effect.TIME_TO_LIVE, setting)));
+    }
   }
 
   @Override

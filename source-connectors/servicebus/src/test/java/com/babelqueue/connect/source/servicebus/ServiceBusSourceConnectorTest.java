@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.azure.messaging.servicebus.ServiceBusMessage;
 import com.babelqueue.connect.broker.definition.ConnectionKeys;
+import com.babelqueue.connect.broker.survey.QueueFacts.Argument;
+import com.babelqueue.connect.broker.survey.QueueFacts.Effect;
+import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.emulator.servicebus.EntityOptions;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusEmulator;
 import com.babelqueue.connect.emulator.servicebus.ServiceBusServer;
@@ -12,6 +15,7 @@ import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.testbroker.servicebus.ServiceBusTestBroker;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -207,6 +211,27 @@ class ServiceBusSourceConnectorTest {
   }
 
   /** Errors by key, of settings that are good but for the pairs given. */
+  @Test
+  void aDescriptionHasSessionsAndALimitedTimeToLive() {
+    try (ServiceBusTestBroker broker = ServiceBusTestBroker.on(ServiceBusEmulator.start())) {
+      EntityOptions sessions = EntityOptions.standard().withSessions();
+      broker.createQueue("lasting", sessions);
+      broker.createQueue("expiring", sessions.withTimeToLive(Duration.ofMinutes(5)));
+      Map<String, String> settings = props();
+      settings.putAll(broker.source("lasting,expiring", broker.address()));
+      settings.putAll(broker.lookups());
+      QueueSurvey survey = new QueueSurvey();
+
+      connector.describeQueues(new ServiceBusSourceConfig(settings), survey);
+
+      Argument order = new Argument(Effect.GROUP_ORDER, "RequiresSession=true");
+      assertThat(survey.result().used().map(queue -> queue.knownArguments().toList()))
+          .containsExactly(
+              List.of(order),
+              List.of(order, new Argument(Effect.TIME_TO_LIVE, "DefaultMessageTimeToLive=PT5M")));
+    }
+  }
+
   private Map<String, List<String>> errors(String... pairs) {
     return ConfigErrors.byKey(connector, props(pairs));
   }
