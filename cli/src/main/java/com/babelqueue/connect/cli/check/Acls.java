@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** The Kafka ACLs that one connector needs, as docs/permissions.md lists them. */
 final class Acls {
@@ -54,13 +53,6 @@ final class Acls {
   /** Returns notes on grants that cannot be derived from the file alone. */
   Set<String> notes() {
     return notes;
-  }
-
-  /** Joins arguments, quoted for a shell. */
-  static String quoted(List<String> arguments) {
-    return arguments.stream()
-        .map(word -> word.matches("[\\w.:=@/-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
-        .collect(Collectors.joining(" "));
   }
 
   private void ofSource() {

@@ -61,7 +61,7 @@ public final class ClusterTopicRules {
   /** The brokers' {@code num.partitions}; null until first needed. */
   private @Nullable Integer defaultPartitions;
 
-  /** An optional check that queries Kafka and yields only warnings and notes. */
+  /** An optional check that queries Kafka. */
   private interface Observation {
     List<Finding> findings() throws BrokerException, InterruptedException;
   }
@@ -150,10 +150,24 @@ public final class ClusterTopicRules {
     List<Finding> problems = missing(connector);
     if (connector.isBridge()) {
       problems.addAll(
-          InputTopicRules.of(connector.view(), connector.topicsRead(existing), kafka.admin()));
+          InputTopicRules.of(
+              connector.view(), connector.topicsRead(existing), kafka.admin(), kafka.groups()));
     }
+    problems.addAll(
+        observe(connector, () -> ShareGroupRules.ofSink(kafka, connector).stream().toList()));
     problems.addAll(observe(connector, () -> forecast(connector, deployed)));
     return problems;
+  }
+
+  /** Checks the share groups that read the topics of a source's queues. */
+  public List<Finding> ofReaders(ConnectorState source, SurveyResult queues)
+      throws InterruptedException {
+    if (!source.isSource()) {
+      return List.of();
+    }
+    List<String> written =
+        TopicSurvey.named(source, queues).used().map(topic -> topic.name).toList();
+    return observe(source, () -> ShareGroupRules.ofSource(kafka, source, written));
   }
 
   /**

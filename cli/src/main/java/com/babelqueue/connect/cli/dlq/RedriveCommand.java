@@ -184,7 +184,7 @@ final class RedriveCommand extends TopicCommand {
       Set<String> missing = new TreeSet<>(yes ? Set.of() : redrive.report().redriven().keySet());
       if (!missing.isEmpty()) {
         OffsetSnapshot targets = OffsetSnapshot.take(kafka, missing, Set.of());
-        TopicReaders readers = new TopicReaders(kafka.admin());
+        TopicReaders readers = kafka.groups();
         for (String target : missing) {
           if (targets.isHidden(target)) {
             summary.warn("Kafka denies access to topic " + target + ". Grant Write on it.");

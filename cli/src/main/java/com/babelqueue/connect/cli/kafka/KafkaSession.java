@@ -9,6 +9,7 @@ import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.KafkaWriter;
 import com.babelqueue.connect.broker.kafka.RecordWriter;
 import com.babelqueue.connect.broker.kafka.RejectedSettingsException;
+import com.babelqueue.connect.broker.rules.TopicReaders;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Suggestion;
@@ -46,6 +47,7 @@ public final class KafkaSession implements AutoCloseable {
   private @Nullable KafkaAdmin admin;
   private @Nullable KafkaWriter writer;
   private @Nullable SpanReader reader;
+  private @Nullable TopicReaders groups;
 
   /**
    * @param librdkafkaKeys the keys of {@code --command-config} that only librdkafka knows
@@ -198,6 +200,14 @@ public final class KafkaSession implements AutoCloseable {
       reader = new SpanReader(admin());
     }
     return reader;
+  }
+
+  /** Returns the topics' readers, which are looked up once for the whole command. */
+  public TopicReaders groups() throws BrokerException {
+    if (groups == null) {
+      groups = new TopicReaders(admin());
+    }
+    return groups;
   }
 
   public static CarriedRecord carried(ConsumerRecord<byte[], byte[]> record) {

@@ -252,6 +252,20 @@ class KafkaClientsIT {
   }
 
   @Test
+  void aShareConsumerReadsEachKindOfRecord() {
+    List<Read> read = ShareReader.read(kafka, "read_committed", written.keySet());
+
+    written.forEach((topic, records) ->
+        assertThat(read).filteredOn(record -> record.topic().equals(topic)).isEqualTo(records));
+  }
+
+  @Test
+  void aShareConsumerReadsEachMessageOfAnExactlyOnceSourceOnceOnlyWithItsGroupsSetting() {
+    assertThat(ShareReader.read(kafka, "read_committed", List.of(ONCE))).isEqualTo(committed);
+    assertThat(ShareReader.read(kafka, "read_uncommitted", List.of(ONCE))).isEqualTo(withAborted);
+  }
+
+  @Test
   void kafkaGoReadsAbortedRecordsAndTransactionMarkersEvenWithReadCommitted() {
     List<Read> read = KafkaClient.KAFKA_GO.read(kafka, Isolation.COMMITTED, List.of(ONCE));
 

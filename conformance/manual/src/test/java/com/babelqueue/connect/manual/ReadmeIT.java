@@ -54,8 +54,9 @@ class ReadmeIT {
       String servers =
           " --timeout=60s --worker=%s --bootstrap-server=%s"
               .formatted(site.worker.rest().address(), site.kafka.bootstrapServers());
-      run(steps.get(1), servers);
-      run(steps.get(2), servers);
+      for (String step : steps.subList(1, 3)) {
+        run(step.replace("localhost:9092", site.kafka.bootstrapServers()), servers);
+      }
 
       assertThat(site.records("orders", 3))
           .map(record -> RecordText.text(record.value()))

@@ -18,12 +18,16 @@ import kafka.server.KafkaConfig;
 import kafka.server.KafkaRaftServer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.metadata.storage.Formatter;
 import org.apache.kafka.server.common.MetadataVersion;
@@ -297,6 +301,27 @@ public final class KafkaServer implements AutoCloseable {
       all.put(new TopicPartition(name, i), OffsetSpec.latest());
     }
     join("topic " + name + " has leaders", admin.listOffsets(all).all());
+  }
+
+  /** Sets what Kafka keeps for a group, and returns when the broker applies it. */
+  public void configureGroup(String group, Map<String, String> settings) {
+    ConfigResource resource = new ConfigResource(ConfigResource.Type.GROUP, group);
+    List<AlterConfigOp> changes =
+        settings.entrySet().stream()
+            .map(setting -> new ConfigEntry(setting.getKey(), setting.getValue()))
+            .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
+            .toList();
+    join(
+        "group " + group + " is configured",
+        admin.incrementalAlterConfigs(Map.of(resource, changes)).all());
+    Await.until(
+        "the broker knows the settings of group " + group,
+        Duration.ofSeconds(ADMIN_SECONDS),
+        () -> {
+          Config known = admin.describeConfigs(List.of(resource)).all().get().get(resource);
+          return settings.entrySet().stream()
+              .allMatch(setting -> setting.getValue().equals(known.get(setting.getKey()).value()));
+        });
   }
 
   /** Returns the names of the topics that exist, Kafka's internal ones left out. */

@@ -12,6 +12,7 @@ import com.babelqueue.connect.broker.model.Converters;
 import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.InputTopicRules;
+import com.babelqueue.connect.broker.rules.TopicReaders;
 import com.babelqueue.connect.broker.rules.TopicRules;
 import com.babelqueue.connect.config.TopicTemplate;
 import com.babelqueue.connect.logging.EscapingLogger;
@@ -197,7 +198,7 @@ final class SinkKafkaRules {
           existing.add(topic.getKey());
         }
       }
-      found.addAll(InputTopicRules.of(settings, existing, kafka));
+      found.addAll(InputTopicRules.of(settings, existing, kafka, new TopicReaders(kafka)));
       TopicRules written = TopicRules.ofSink(settings, read);
       found.addAll(written.findings(TopicFacts.Lookup.in(kafka.factsForWriter(written.topics()))));
     } catch (BrokerException e) {

@@ -524,7 +524,43 @@ public final class KafkaAdmin implements AutoCloseable {
 
   /** The consumer groups that this user may see. */
   public List<String> groups() throws BrokerException, InterruptedException {
+    return groupKinds().entrySet().stream()
+        .filter(group -> group.getValue() == GroupKind.CONSUMER)
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /** The groups of every kind that this user may see, sorted by id. */
+  public Map<String, GroupKind> groupKinds() throws BrokerException, InterruptedException {
     return await("listing groups", ConsumerGroups.list(admin()));
+  }
+
+  /** Requests the topics that each of these share groups reads. */
+  public Map<String, Response<Set<String>>> topicsOfShareGroups(Collection<String> groups)
+      throws BrokerException {
+    return ofGroups(ConsumerGroups.topicsOfShareGroups(admin(), groups));
+  }
+
+  /** Requests the input topics of each of these Streams groups. */
+  public Map<String, Response<Set<String>>> topicsOfStreamsGroups(Collection<String> groups)
+      throws BrokerException {
+    return ofGroups(ConsumerGroups.topicsOfStreamsGroups(admin(), groups));
+  }
+
+  /** Requests the settings that the brokers keep for each of these share groups. */
+  public Map<String, Response<Map<String, String>>> groupSettings(Collection<String> groups)
+      throws BrokerException {
+    Map<String, KafkaFuture<Map<String, String>>> sent = new HashMap<>();
+    ConsumerGroups.settings(admin(), groups)
+        .forEach((group, config) -> sent.put(group.name(), config.thenApply(KafkaAdmin::values)));
+    return ofGroups(sent);
+  }
+
+  private <T> Map<String, Response<T>> ofGroups(Map<String, KafkaFuture<T>> sent) {
+    Map<String, Response<T>> responses = new TreeMap<>();
+    sent.forEach(
+        (group, result) -> responses.put(group, () -> await("describing group " + group, result)));
+    return responses;
   }
 
   /** Requests the members of each group. A group that does not exist has no members. */

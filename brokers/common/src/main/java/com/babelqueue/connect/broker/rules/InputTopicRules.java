@@ -16,12 +16,12 @@ public final class InputTopicRules {
   private InputTopicRules() {}
 
   /** Returns the findings of all topics, which are looked up together. */
-  public static List<Finding> of(ConnectorSettings sink, Set<String> topics, KafkaAdmin kafka)
+  public static List<Finding> of(
+      ConnectorSettings sink, Set<String> topics, KafkaAdmin kafka, TopicReaders readers)
       throws BrokerException, InterruptedException {
     Set<String> all = new HashSet<>(topics);
     topics.forEach(topic -> all.addAll(TopicRules.ofSink(sink, List.of(topic)).topics()));
     TopicFacts.Lookup facts = TopicFacts.Lookup.in(kafka.facts(all));
-    TopicReaders readers = new TopicReaders(kafka);
     List<Finding> found = new ArrayList<>();
     for (String topic : topics) {
       ReturnAddress back =

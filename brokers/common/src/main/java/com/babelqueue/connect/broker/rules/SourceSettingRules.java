@@ -64,8 +64,9 @@ public final class SourceSettingRules {
             && !settings.is(Keys.IDENTICAL_MESSAGES, "may-duplicate")
             && !settings.broker().numbersMessages(settings);
     return Optional.of(
-        "Every reader of the topic needs isolation.level=read_committed, which is not Kafka's default"
-            + " (BabelQueue's sinks use it by themselves). "
+        "Every reader of the topic must read only committed records, which is not Kafka's default."
+            + " A consumer needs isolation.level=read_committed, and a share group the group setting"
+            + " share.isolation.level=read_committed. BabelQueue's sinks need nothing. "
             + (abortsWhenQuiet
                 ? "Whenever its queue goes quiet, this source writes a record and aborts it, so read_uncommitted readers get duplicates or null"
                     + " values even without a failure. identical.messages=may-duplicate or"

@@ -1,31 +1,39 @@
 package com.babelqueue.connect.broker.rules;
 
 import com.babelqueue.connect.broker.BrokerException;
+import com.babelqueue.connect.broker.kafka.GroupKind;
 import com.babelqueue.connect.broker.kafka.GroupMembers;
 import com.babelqueue.connect.broker.kafka.KafkaAdmin;
+import com.babelqueue.connect.broker.kafka.KafkaAdmin.Response;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.model.Keys;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the consumers of a topic, since they would also receive the retries and redrives that
- * return to that topic. An instance reads all groups once, when first asked. Not thread-safe.
+ * Finds the groups that read a topic, as far as this user may see them. An instance reads all
+ * groups of a kind together and once, when first asked. Not thread-safe.
  */
 public final class TopicReaders {
   private final KafkaAdmin kafka;
 
-  /** The groups of each topic; null until first needed. */
-  private @Nullable Map<String, Set<String>> readers;
+  /** The topics of each group, for the kinds that were read. */
+  private final Map<GroupKind, Map<String, Set<String>>> topics = new EnumMap<>(GroupKind.class);
+
+  /** Null until first needed. */
+  private @Nullable Map<String, GroupKind> kinds;
+
+  /** Why a lookup failed. It is not repeated, since each attempt may wait for the timeout. */
+  private @Nullable BrokerException failure;
 
   public TopicReaders(KafkaAdmin kafka) {
     this.kafka = kafka;
@@ -39,37 +47,97 @@ public final class TopicReaders {
    */
   public Optional<Finding> warning(String topic, Set<String> own)
       throws BrokerException, InterruptedException {
-    if (readers == null) {
-      readers = readAll();
+    List<String> named = new ArrayList<>();
+    for (GroupKind kind : GroupKind.values()) {
+      Set<String> others = new TreeSet<>(of(kind, topic));
+      others.removeAll(own);
+      if (!others.isEmpty()) {
+        named.add("the " + kind.plural() + " " + String.join(", ", others));
+      }
     }
-    Set<String> others = new TreeSet<>(readers.getOrDefault(topic, Set.of()));
-    others.removeAll(own);
-    return others.isEmpty()
+    return named.isEmpty()
         ? Optional.empty()
         : Optional.of(
             Finding.warning(
                 Keys.RETRY_TIERS,
-                "Topic %s is also read by the consumer groups %s, which get a returned record again unless they are BabelQueue sinks"
-                    .formatted(topic, String.join(", ", others)),
+                "Topic %s is also read by %s, which get a returned record again unless they are BabelQueue sinks"
+                    .formatted(topic, String.join(" and ", named)),
                 "Create %s%sNAME and add it to the sink's topics; see docs/dead-letters.md"
                     .formatted(topic, ReturnAddress.INFIX)));
   }
 
-  private Map<String, Set<String>> readAll() throws BrokerException, InterruptedException {
+  /** Returns the groups of one kind that read a topic, sorted. */
+  public List<String> of(GroupKind kind, String topic)
+      throws BrokerException, InterruptedException {
+    Map<String, Set<String>> known = topics.get(kind);
+    if (known == null) {
+      List<String> groups = groups(kind);
+      known = groups.isEmpty() ? Map.of() : lookUp(() -> readTopics(kind, groups));
+      topics.put(kind, known);
+    }
+    return known.entrySet().stream()
+        .filter(group -> group.getValue().contains(topic))
+        .map(Map.Entry::getKey)
+        .sorted()
+        .toList();
+  }
+
+  /** Returns all groups of one kind. */
+  public List<String> groups(GroupKind kind) throws BrokerException, InterruptedException {
+    if (kinds == null) {
+      kinds = lookUp(kafka::groupKinds);
+    }
+    return kinds.entrySet().stream()
+        .filter(group -> group.getValue() == kind)
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private <T> T lookUp(Response<T> request) throws BrokerException, InterruptedException {
+    if (failure != null) {
+      throw failure;
+    }
+    try {
+      return request.get();
+    } catch (BrokerException e) {
+      failure = e;
+      throw e;
+    }
+  }
+
+  private Map<String, Set<String>> readTopics(GroupKind kind, List<String> groups)
+      throws BrokerException, InterruptedException {
+    return switch (kind) {
+      case CONSUMER -> readTopicsOfConsumerGroups(groups);
+      case SHARE -> unlessRefused(kafka.topicsOfShareGroups(groups));
+      case STREAMS -> unlessRefused(kafka.topicsOfStreamsGroups(groups));
+    };
+  }
+
+  private static Map<String, Set<String>> unlessRefused(Map<String, Response<Set<String>>> sent)
+      throws BrokerException, InterruptedException {
     Map<String, Set<String>> found = new HashMap<>();
-    BiConsumer<String, String> add =
-        (topic, group) -> found.computeIfAbsent(topic, name -> new HashSet<>()).add(group);
+    for (var group : sent.entrySet()) {
+      found.put(group.getKey(), group.getValue().orElse(Set.of()));
+    }
+    return found;
+  }
+
+  private Map<String, Set<String>> readTopicsOfConsumerGroups(List<String> groups)
+      throws BrokerException, InterruptedException {
+    Map<String, Set<String>> found = new HashMap<>();
     List<String> withoutOffsets = new ArrayList<>();
-    for (var group : kafka.committed(kafka.groups()).entrySet()) {
+    for (var group : kafka.committed(groups).entrySet()) {
       Set<TopicPartition> committed = group.getValue().orElse(Map.of()).keySet();
-      committed.forEach(partition -> add.accept(partition.topic(), group.getKey()));
+      found.put(
+          group.getKey(),
+          committed.stream().map(TopicPartition::topic).collect(Collectors.toSet()));
       if (committed.isEmpty()) {
         withoutOffsets.add(group.getKey());
       }
     }
     for (var group : kafka.members(withoutOffsets).entrySet()) {
-      GroupMembers.topicsOf(group.getValue().orElse(List.of()))
-          .forEach(topic -> add.accept(topic, group.getKey()));
+      found.put(group.getKey(), GroupMembers.topicsOf(group.getValue().orElse(List.of())));
     }
     return found;
   }
