@@ -6,13 +6,10 @@ import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.survey.QueueFacts;
 import com.babelqueue.connect.broker.survey.SurveyResult;
 import com.babelqueue.connect.cli.connector.ConnectorState;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,9 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds message loops among our connectors, sources that compete for a queue, and sinks that
- * duplicate each other. Relies on the settings, so it misses bindings in a broker, and destinations
- * that a message or a transform chooses. For one thread.
+ * Finds what our connectors do to each other: {@link Loops}, sources that compete for a queue, and
+ * sinks that duplicate each other. Relies on the settings. For one thread.
  */
 final class Topology {
   private final List<ConnectorState> sinks = new ArrayList<>();
@@ -36,7 +32,7 @@ final class Topology {
    */
   private final List<SourceQueue> neededQueues = new ArrayList<>();
 
-  private final Set<Hop> hops = new LinkedHashSet<>();
+  private final Loops loops;
 
   /** The worker's connectors, including third-party ones. */
   private final List<ConnectorState> deployed;
@@ -52,13 +48,6 @@ final class Topology {
    */
   private final Map<String, Set<String>> skipped = new HashMap<>();
 
-  /** A path from one Kafka topic through a queue to another topic. */
-  private record Hop(String from, String sink, String queue, String source, String to) {
-    String text() {
-      return " -> %s -> queue %s -> %s -> topic %s".formatted(sink, queue, source, to);
-    }
-  }
-
   /**
    * Builds the topology. A planned connector, from a file, replaces the deployed connector of the
    * same name.
@@ -70,71 +59,36 @@ final class Topology {
     Map<String, ConnectorState> connectors = new TreeMap<>();
     all.forEach(connector -> connectors.put(connector.name(), connector));
     connectors.values().removeIf(connector -> !connector.isBridge());
-    Set<String> topics = new TreeSet<>();
     for (ConnectorState connector : connectors.values()) {
       if (connector.isSource()) {
         SourceQueue.allOf(connector).forEach(neededQueues::add);
       } else if (!connector.isStopped() && !connector.mayUseAnotherCluster()) {
         sinks.add(connector);
-        topics.addAll(connector.list(Keys.TOPICS));
       }
     }
     neededQueues.stream().filter(queue -> !queue.source().isStopped()).forEach(queues::add);
-    queues.forEach(queue -> topics.add(queue.topicFor(queue.address())));
-    sinks.forEach(sink -> addHops(sink, topics));
-    // Second pass: topics.regex may match topics that a wildcard source derives from queue names.
-    hops.forEach(hop -> topics.add(hop.to()));
-    sinks.forEach(sink -> addHops(sink, topics));
+    loops = new Loops(connectors.values(), sinks, queues);
   }
 
   List<ConnectorState> all() {
     return all;
   }
 
-  private void addHops(ConnectorState sink, Set<String> topics) {
-    String template = sink.setting(sink.queueKey());
-    if (template.isEmpty() || (template.contains("${topic}") && sink.mayRoute())) {
-      return;
-    }
-    for (String topic : sink.topicsRead(topics)) {
-      QueueAddress destination = QueueAddress.of(sink.view(), template.replace("${topic}", topic));
-      for (SourceQueue queue : queues) {
-        ConnectorState source = queue.source();
-        if (queue.receives(destination) && !source.mayRoute() && !source.mayUseAnotherCluster()) {
-          hops.add(
-              new Hop(
-                  topic,
-                  sink.name(),
-                  destination.name(),
-                  source.name(),
-                  queue.topicFor(destination)));
-        }
-      }
-    }
-  }
-
   /**
-   * Returns warnings about a connector's message loops, competitors and duplicates. None is an
-   * error, since a filter may end a loop, and a queue may be shared on purpose.
+   * Returns the findings on a connector's loops, competitors and duplicates. Only a loop is a
+   * problem, since a queue may be shared on purpose.
    */
-  List<Finding> warnings(ConnectorState connector) {
+  List<Finding> findings(ConnectorState connector) {
     String name = connector.name();
-    List<Finding> warnings = new ArrayList<>();
-    loopThrough(name)
-        .ifPresent(loop ->
-            warnings.add(
-                Finding.warning(
-                    connector.isSource() ? Keys.KAFKA_TOPIC : connector.queueKey(),
-                    "Messages would loop without end: " + loop,
-                    "Give one of these connectors another queue or topic.")));
+    List<Finding> found = new ArrayList<>(loops.findings(connector));
     queues.stream()
         .filter(own -> own.source().name().equals(name))
         .flatMap(own -> competitors(own).map(other -> competition(own, other)))
-        .forEach(warnings::add);
+        .forEach(found::add);
     for (ConnectorState own : sinks) {
       for (ConnectorState other : sinks) {
         if (own.name().equals(name) && duplicates(own, other)) {
-          warnings.add(
+          found.add(
               Finding.warning(
                   connector.queueKey(),
                   "The sink "
@@ -144,7 +98,7 @@ final class Topology {
         }
       }
     }
-    return warnings;
+    return found;
   }
 
   /** Whether two sinks each read all records of a topic, and send them to the same destination. */
@@ -291,26 +245,6 @@ final class Topology {
   }
 
   Optional<String> loopThrough(String connector) {
-    return hops.stream()
-        .filter(hop -> hop.sink().equals(connector) || hop.source().equals(connector))
-        .flatMap(hop -> loopFrom(hop).stream())
-        .findFirst();
-  }
-
-  /** Describes the shortest loop that starts with this hop. */
-  private Optional<String> loopFrom(Hop first) {
-    Map<String, String> ways =
-        new HashMap<>(Map.of(first.to(), "topic " + first.from() + first.text()));
-    Deque<String> open = new ArrayDeque<>(ways.keySet());
-    while (!open.isEmpty() && !ways.containsKey(first.from())) {
-      String topic = open.remove();
-      for (Hop hop : hops) {
-        if (hop.from().equals(topic) && !ways.containsKey(hop.to())) {
-          ways.put(hop.to(), ways.get(topic) + hop.text());
-          open.add(hop.to());
-        }
-      }
-    }
-    return Optional.ofNullable(ways.get(first.from()));
+    return loops.describe(connector);
   }
 }

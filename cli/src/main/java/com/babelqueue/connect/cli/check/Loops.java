@@ -1,0 +1,233 @@
+package com.babelqueue.connect.cli.check;
+
+import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.model.dialect.QueueAddress;
+import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.cli.connector.ConnectorState;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the ways on which messages return to a topic that they have left. Relies on the settings,
+ * so it misses bindings that only the broker has, and destinations that a message or a transform
+ * chooses. For one thread.
+ */
+final class Loops {
+  private final Collection<ConnectorState> connectors;
+  private final List<SourceQueue> queues;
+
+  /** The hops by the topic at which they begin. */
+  private final Map<String, List<Hop>> hops = new LinkedHashMap<>();
+
+  /**
+   * A path from one Kafka topic through a queue to another topic.
+   *
+   * @param shared whether the source takes the messages from the very queue that the sink names
+   */
+  private record Hop(
+      String from,
+      ConnectorState sink,
+      String queue,
+      ConnectorState source,
+      String to,
+      boolean shared) {
+    String text() {
+      String exchange = sink.setting(sink.broker().exchangeKey()).replace("${topic}", from);
+      return " -> %s -> %squeue %s -> %s -> topic %s"
+          .formatted(
+              sink.name(),
+              exchange.isEmpty() ? "" : "exchange " + exchange + " -> ",
+              queue,
+              source.name(),
+              to);
+    }
+
+    boolean isOf(String connector) {
+      return sink.name().equals(connector) || source.name().equals(connector);
+    }
+
+    boolean endsInSkip() {
+      return areOneBridge(sink, source);
+    }
+  }
+
+  /**
+   * Finds the hops.
+   *
+   * @param connectors all of our sources and sinks, since any may bind a queue
+   * @param sinks the sinks that run
+   * @param queues the queues of the sources that run
+   */
+  Loops(
+      Collection<ConnectorState> connectors, List<ConnectorState> sinks, List<SourceQueue> queues) {
+    this.connectors = connectors;
+    this.queues = queues;
+    Set<String> topics = new TreeSet<>();
+    sinks.forEach(sink -> topics.addAll(sink.list(Keys.TOPICS)));
+    queues.forEach(queue -> topics.add(queue.topicFor(queue.address())));
+    sinks.forEach(sink -> addHops(sink, topics));
+    // Second pass: topics.regex may match topics that a wildcard source derives from queue names.
+    allHops().forEach(hop -> topics.add(hop.to()));
+    hops.clear();
+    sinks.forEach(sink -> addHops(sink, topics));
+  }
+
+  private Stream<Hop> allHops() {
+    return hops.values().stream().flatMap(List::stream);
+  }
+
+  private void addHops(ConnectorState sink, Set<String> topics) {
+    boolean toExchange = sink.view().has(sink.broker().exchangeKey());
+    if (sink.mayRoute()
+        && Stream.of(sink.queueKey(), sink.broker().exchangeKey(), sink.broker().routingKey())
+            .anyMatch(key -> sink.setting(key).contains("${topic}"))) {
+      return;
+    }
+    for (String topic : sink.topicsRead(topics)) {
+      for (QueueAddress destination :
+          toExchange ? boundQueues(sink, topic) : namedQueue(sink, topic)) {
+        for (SourceQueue queue : queues) {
+          ConnectorState source = queue.source();
+          if (queue.receives(destination) && !source.mayRoute() && !source.mayUseAnotherCluster()) {
+            boolean shared =
+                !toExchange
+                    && queue.matches(destination)
+                    && source.broker().removesMessages(source.view());
+            hops.computeIfAbsent(topic, first -> new ArrayList<>())
+                .add(
+                    new Hop(
+                        topic,
+                        sink,
+                        destination.name(),
+                        source,
+                        queue.topicFor(destination),
+                        shared));
+          }
+        }
+      }
+    }
+  }
+
+  private static List<QueueAddress> namedQueue(ConnectorState sink, String topic) {
+    String template = sink.setting(sink.queueKey());
+    return template.isEmpty()
+        ? List.of()
+        : List.of(QueueAddress.of(sink.view(), template.replace("${topic}", topic)));
+  }
+
+  /** Returns the queues that any connector binds to the sink's exchange, for a topic's records. */
+  private List<QueueAddress> boundQueues(ConnectorState sink, String topic) {
+    QueueAddress broker = QueueAddress.of(sink.view(), "");
+    return connectors.stream()
+        .filter(binder -> sink.broker().bindsTo(binder.view(), sink.view(), topic))
+        .flatMap(binder ->
+            binder.destinations(binder.queueKey()).stream()
+                .map(queue -> QueueAddress.of(binder.view(), queue)))
+        .filter(broker::isOnBrokerOf)
+        .distinct()
+        .toList();
+  }
+
+  private static boolean areOneBridge(ConnectorState writer, ConnectorState reader) {
+    return writer.view().has(Keys.BRIDGE_NAME)
+        && writer.setting(Keys.BRIDGE_NAME).equals(reader.setting(Keys.BRIDGE_NAME));
+  }
+
+  /** Returns the findings on a connector's loop, and on a queue from which its bridge discards. */
+  List<Finding> findings(ConnectorState connector) {
+    List<Finding> found = new ArrayList<>();
+    through(connector.name()).ifPresent(loop -> found.add(ofLoop(connector, loop)));
+    allHops()
+        .filter(hop -> hop.isOf(connector.name()) && hop.shared() && hop.endsInSkip())
+        .findFirst()
+        .ifPresent(hop -> found.add(ofSharedQueue(hop)));
+    return found;
+  }
+
+  private static Finding ofLoop(ConnectorState connector, List<Hop> loop) {
+    List<ConnectorState> members =
+        loop.stream().flatMap(hop -> Stream.of(hop.sink(), hop.source())).toList();
+    boolean marked = members.stream().allMatch(member -> member.view().has(Keys.BRIDGE_NAME));
+    boolean filtered = members.stream().anyMatch(Loops::mayFilter);
+    String effect =
+        marked
+            ? "Messages would return once to where they came from: "
+            : filtered
+                ? "Messages would loop without end, unless a filter drops them: "
+                : "Messages would loop without end: ";
+    return Finding.problem(
+            Keys.BRIDGE_NAME,
+            effect + textOf(loop),
+            "For a two-way bridge, give its source and its sink the same bridge.name. Otherwise give "
+                + connector.name()
+                + " another queue or topic.")
+        // In a ring of several bridges, the marks end the loop, and no name could end it sooner.
+        .warningIf(filtered || (marked && loop.size() > 1));
+  }
+
+  private static boolean mayFilter(ConnectorState connector) {
+    return connector.view().has(connector.broker().selectorKey())
+        || connector.view().transforms().steps().stream()
+            .anyMatch(step -> step.name().equals("Filter") || step.isForeign());
+  }
+
+  private static Finding ofSharedQueue(Hop hop) {
+    return Finding.warning(
+        Keys.BRIDGE_NAME,
+        "The source %s discards what %s sends to %s, so that queue's other consumers miss those messages"
+            .formatted(hop.source().name(), hop.sink().name(), hop.queue()),
+        "Give the source a queue of its own. If the messages should reach topic %s, remove bridge.name."
+            .formatted(hop.to()));
+  }
+
+  /** Describes the shortest loop of one of the connector's hops. */
+  Optional<String> describe(String connector) {
+    return through(connector).map(Loops::textOf);
+  }
+
+  private static String textOf(List<Hop> loop) {
+    return loop.stream()
+        .map(Hop::text)
+        .collect(Collectors.joining("", "topic " + loop.get(0).from(), ""));
+  }
+
+  private Optional<List<Hop>> through(String connector) {
+    return allHops()
+        .filter(hop -> hop.isOf(connector) && !hop.endsInSkip())
+        .flatMap(hop -> loopFrom(hop).stream())
+        .findFirst();
+  }
+
+  /** Returns the shortest loop that starts with this hop, and on which no connector skips. */
+  private Optional<List<Hop>> loopFrom(Hop first) {
+    Deque<List<Hop>> open = new ArrayDeque<>(List.of(List.of(first)));
+    // Where a message can go from a topic depends on the bridge that wrote it there.
+    Set<List<String>> reached = new HashSet<>();
+    while (!open.isEmpty()) {
+      List<Hop> way = open.remove();
+      Hop last = way.get(way.size() - 1);
+      if (last.to().equals(first.from()) && !areOneBridge(last.source(), first.sink())) {
+        return Optional.of(way);
+      }
+      if (reached.add(List.of(last.to(), last.source().setting(Keys.BRIDGE_NAME)))) {
+        for (Hop next : hops.getOrDefault(last.to(), List.of())) {
+          if (!areOneBridge(last.source(), next.sink()) && !next.endsInSkip()) {
+            open.add(Stream.concat(way.stream(), Stream.of(next)).toList());
+          }
+        }
+      }
+    }
+    return Optional.empty();
+  }
+}
