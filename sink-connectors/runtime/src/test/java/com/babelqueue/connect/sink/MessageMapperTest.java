@@ -287,6 +287,7 @@ class MessageMapperTest {
         "servicebus.delivery.count",
         "sqs.sent.timestamp",
         "sns.topic.arn",
+        "babelqueue.source.queue",
         "rabbitmq.exchange",
         "rabbitmq.routing.key",
         "rabbitmq.redelivered",

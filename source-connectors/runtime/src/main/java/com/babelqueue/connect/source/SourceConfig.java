@@ -9,6 +9,7 @@ import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.message.BodyPath;
 import com.babelqueue.connect.broker.message.HeaderRenames;
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.MetadataHeaders;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.settings.BridgeConfig;
@@ -119,7 +120,7 @@ public abstract class SourceConfig extends BridgeConfig {
           .as(Duration::ofMillis)
           .low(
               "Queue depth interval",
-              "How often, in ms, each task polls its queues' depths for the metric QueueDepth;"
+              "How often, in ms, each task polls its queues for the metrics QueueDepth and OtherConsumers;"
                   + " 0 for never. See docs/monitoring.md.");
 
   public static final Setting<String> TIMESTAMP =
@@ -267,6 +268,14 @@ public abstract class SourceConfig extends BridgeConfig {
               "Whether the broker's own metadata (message id, sent time, group, exchange, sequence"
                   + " number) is added as record headers, prefixed with the broker's name. The SNS topic, and a named"
                   + " RabbitMQ exchange with its routing key, are added even without it, subject to headers.include.");
+
+  public static final Setting<Boolean> HEADERS_QUEUE =
+      Setting.flag(Keys.HEADERS_QUEUE, false)
+          .low(
+              "Queue header",
+              "Whether each record names its message's queue in the header "
+                  + MetadataHeaders.QUEUE
+                  + ". Sinks before 2.1.0 send that header on, so upgrade them first.");
 
   static final Setting<HeaderFormat> HEADERS_FORMAT =
       Setting.oneOf(Keys.HEADERS_FORMAT, HeaderFormat.AUTO)
@@ -429,6 +438,7 @@ public abstract class SourceConfig extends BridgeConfig {
             HEADERS_EXCLUDE,
             HeaderRenames.SETTING,
             HEADERS_METADATA,
+            HEADERS_QUEUE,
             HEADERS_FORMAT,
             ATTEMPTS_WRITE,
             BRIDGE_NAME);
@@ -514,7 +524,7 @@ public abstract class SourceConfig extends BridgeConfig {
    * Returns this task's index among the tasks that read a queue. Outside a task, returns reader 0
    * of 1.
    */
-  protected final QueueReader readerOf(String queue) {
+  public final QueueReader readerOf(String queue) {
     String readers = originalsStrings().get(TASK_READERS);
     return readers == null
         ? Objects.requireNonNull(QueueReader.of(queue, this))

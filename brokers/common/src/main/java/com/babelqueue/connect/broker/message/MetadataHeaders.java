@@ -5,15 +5,25 @@ import com.babelqueue.connect.broker.model.dialect.Dialects;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The headers that sources add with {@code headers.metadata}. Sinks omit these headers by default.
- * A message's producer may set a header with the same name. To tell the two apart, {@link
- * CarrierHeaders#TYPES} lists only the producer's header. Stateless.
+ * The headers that sources add with {@code headers.metadata} and {@code headers.queue}. Sinks omit
+ * these headers by default. A message's producer may set a header with the same name. To tell the
+ * two apart, {@link CarrierHeaders#TYPES} lists only the producer's header. Stateless.
  */
 public final class MetadataHeaders {
-  public static final Set<String> NAMES = Dialects.union(BrokerDialect::metadataHeaders);
+  /**
+   * The header that names a message's queue. It is no part of a delivery's metadata, which enters
+   * the digests in stored offsets.
+   */
+  public static final String QUEUE = "babelqueue.source.queue";
+
+  public static final Set<String> NAMES =
+      Stream.concat(Dialects.union(BrokerDialect::metadataHeaders).stream(), Stream.of(QUEUE))
+          .collect(Collectors.toUnmodifiableSet());
 
   /** The metadata with a broker-assigned message id that is not available as a message property. */
   public static final List<String> IDS = Dialects.each(BrokerDialect::idHeader);

@@ -49,6 +49,7 @@ public final class Keys {
   public static final String HEADERS_EXCLUDE = "headers.exclude";
   public static final String HEADERS_METADATA = "headers.metadata";
   public static final String BRIDGE_NAME = "bridge.name";
+  public static final String HEADERS_QUEUE = "headers.queue";
   public static final String DELIVERY = "delivery.guarantee";
   public static final String RETRY_TIERS = "retry.tiers";
   public static final String WORK_TOPICS = "work.topics";

@@ -117,6 +117,11 @@ record RecordParts(ConnectorSettings settings, List<Step> before) {
           "headers.exclude removes",
           "do not exclude the header, and remove it with DropHeaders after the Filter");
     }
+    if (origin.equals(MetadataHeaders.QUEUE)) {
+      return settings.is(Keys.HEADERS_QUEUE, "true")
+          ? Optional.empty()
+          : absent(Keys.HEADERS_QUEUE, name, "records lack by default", "set headers.queue=true");
+    }
     if (settings.broker().metadataHeaders().contains(origin)) {
       List<Finding> reasons = DialectRules.ask(rules -> rules.whyNoMetadata(settings, origin));
       if (!reasons.isEmpty()) {

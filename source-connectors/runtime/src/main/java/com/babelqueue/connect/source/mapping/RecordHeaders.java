@@ -53,6 +53,7 @@ final class RecordHeaders {
   private final HeaderFilter filter;
   private final HeaderRenames renames;
   private final boolean metadata;
+  private final boolean namesQueue;
   private final HeaderFilter notExcluded;
 
   /** The filter for headers that hold the payload: only those that are excluded by name go. */
@@ -94,6 +95,8 @@ final class RecordHeaders {
     this.renames = new HeaderRenames(config);
     this.metadata = SourceConfig.HEADERS_METADATA.of(config);
     this.notExcluded = new HeaderFilter(List.of("*"), SourceConfig.HEADERS_EXCLUDE.of(config));
+    this.namesQueue =
+        SourceConfig.HEADERS_QUEUE.of(config) && notExcluded.carries(MetadataHeaders.QUEUE);
     this.ofPayload =
         new HeaderFilter(
             List.of("*"),
@@ -218,6 +221,10 @@ final class RecordHeaders {
         add(headers, name, header.value());
       }
     }
+    if (namesQueue) {
+      // A redrive removes the origin, and keeps this header.
+      add(headers, MetadataHeaders.QUEUE, delivery.queue());
+    }
     // Readers of dead letters expect the body type header, which the typed headers omit.
     for (NativeHeader header : delivery.headers()) {
       if (header.name().equals(broker + ".body.type")
@@ -322,6 +329,9 @@ final class RecordHeaders {
       if (isAdded(header.name(), delivery)) {
         carried.add(header);
       }
+    }
+    if (namesQueue) {
+      carried.add(new NativeHeader(MetadataHeaders.QUEUE, delivery.queue()));
     }
     carried.removeIf(header -> !notExcluded.carries(header.name()));
     for (NativeHeader header : renames.apply(carried)) {

@@ -53,6 +53,24 @@ class RouteHeadersTest {
         .containsExactlyInAnyOrderElementsOf(route);
   }
 
+  @ParameterizedTest
+  @MethodSource("bodies")
+  void namesTheQueueOnlyOnRequest(String body) {
+    assertThat(queueHeaders(body, "headers.metadata", "true")).isEmpty();
+    assertThat(queueHeaders(body, "headers.queue", "true", "headers.include", "tenant"))
+        .containsExactly("babelqueue.source.queue=q");
+    assertThat(queueHeaders(body, "headers.queue", "true", "headers.exclude", "*.queue")).isEmpty();
+  }
+
+  private static List<String> queueHeaders(String body, String... settings) {
+    Delivery delivery = RecordMapperTest.delivery(body).build();
+    return RecordMapperTest.headers(
+            RecordMapperTest.produced(RecordMapperTest.map(delivery, settings)))
+        .stream()
+        .filter(header -> header.startsWith("babelqueue."))
+        .toList();
+  }
+
   private static List<String> added(String body, List<String> metadata, String... settings) {
     Delivery delivery =
         RecordMapperTest.delivery(body)
