@@ -8,6 +8,7 @@ import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Suggestion;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.cli.dlq.DlqCommand;
+import com.babelqueue.connect.cli.dlq.FindCommand;
 import com.babelqueue.connect.cli.init.InitCommand;
 import com.babelqueue.connect.cli.preview.PreviewCommand;
 import com.babelqueue.connect.cli.status.RestartCommand;
@@ -127,6 +128,7 @@ public final class Main {
             .addSubcommand(new ApplyCommand(context))
             .addSubcommand(new StatusCommand(context))
             .addSubcommand(new RestartCommand(context))
+            .addSubcommand(new FindCommand(context))
             .addSubcommand(DlqCommand.with(context));
     styleHelp(all);
     return all.addSubcommand("completion", completion())

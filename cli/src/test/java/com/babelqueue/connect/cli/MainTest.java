@@ -30,6 +30,7 @@ class MainTest {
         "apply",
         "status",
         "restart",
+        "find",
         "dlq",
         "dlq list",
         "dlq show",
@@ -58,6 +59,7 @@ class MainTest {
   @CsvSource({
     "dlq lst t, did you mean list",
     "dlq list, TOPIC",
+    "find t, --id or --contains",
     "dlq list t --since yesterday, such as 2h",
     "dlq list t --since 1h --until 2h, earlier",
     "dlq list t --timeout 0, such as 30s",

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.message.MessageProperty;
+import com.babelqueue.connect.broker.message.MetadataHeaders;
 import com.babelqueue.connect.cli.console.Terminal;
 import com.babelqueue.connect.envelope.ContractHeaders;
 import com.babelqueue.connect.sink.reinject.deadletter.StoredDeadLetter;
@@ -11,7 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Finds dead letters by a message's id or by text in its body. For one thread. */
+/** Finds records and dead letters by a message's id or by text in its body. For one thread. */
 final class MessageSearch {
   @Option(
       names = "--id",
@@ -32,12 +33,18 @@ final class MessageSearch {
 
   /** Returns a message's ids, with producer-assigned ids before the broker's. */
   static Stream<String> idsOf(StoredDeadLetter letter) {
-    return Stream.of(
-            letter.envelope() == null ? null : letter.envelope().id(),
-            letter.content().header(MessageProperty.ID.header()),
-            letter.content().header(ContractHeaders.MESSAGE_ID),
-            letter.diagnosis().messageId())
+    return Stream.concat(
+            Stream.of(
+                letter.envelope() == null ? null : letter.envelope().id(),
+                letter.content().header(MessageProperty.ID.header()),
+                letter.content().header(ContractHeaders.MESSAGE_ID),
+                letter.diagnosis().messageId()),
+            MetadataHeaders.IDS.stream().map(letter.content()::header))
         .filter(id -> id != null && !id.isBlank());
+  }
+
+  boolean isGiven() {
+    return id != null || text != null;
   }
 
   boolean matches(StoredDeadLetter letter) {

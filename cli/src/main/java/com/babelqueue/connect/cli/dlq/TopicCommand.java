@@ -14,14 +14,14 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The base of commands on one dead-letter topic: opens Kafka and explains its failures. */
+/** The base of commands on one topic: opens Kafka and explains its failures. */
 abstract class TopicCommand implements Callable<Integer> {
   final Context context;
   final Terminal terminal;
 
   @Spec CommandSpec spec = CommandSpec.create();
 
-  @Parameters(index = "0", paramLabel = "TOPIC", description = "The dead-letter topic.")
+  @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic to read.")
   String topic = "";
 
   @Mixin KafkaOptions kafkaOptions = new KafkaOptions();

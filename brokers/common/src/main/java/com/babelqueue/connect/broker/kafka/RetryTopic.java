@@ -72,6 +72,11 @@ public record RetryTopic(String workTopic, int tier) {
     return workTopic + DEAD_LETTER_SUFFIX;
   }
 
+  /** Returns the topic that {@code init} chooses for the dead letters that Connect writes. */
+  public static String connectDeadLetterTopic(String workTopic) {
+    return deadLetterTopic(workTopic + ".sink");
+  }
+
   /**
    * Returns the topic of a sink's dead letter, which is that of its work topic. If that is the
    * consumed topic, where the record would loop, or has an illegal name, it is the consumed

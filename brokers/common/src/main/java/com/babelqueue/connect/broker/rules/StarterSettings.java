@@ -1,5 +1,6 @@
 package com.babelqueue.connect.broker.rules;
 
+import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Converters;
 import com.babelqueue.connect.broker.model.Keys;
@@ -125,7 +126,7 @@ public final class StarterSettings {
             .filter(first -> !settings.isUnknown(Keys.TOPICS))
             .findFirst()
             .orElse(name.isEmpty() ? "" : TopicTemplate.legalized(name));
-    String topic = origin + ".sink.dlq";
+    String topic = RetryTopic.connectDeadLetterTopic(origin);
     boolean hasTopic =
         settings.has(Keys.ERRORS_TOPIC)
             || (lacks(Keys.ERRORS_TOPIC) && !origin.isEmpty() && !mayRead(topic));
