@@ -51,7 +51,7 @@ final class FilterWatch {
       warning =
           "has passed no message since it started, and its transforms have dropped "
               + dropped
-              + "; unless that is intended, stop the connector and correct its filter transform";
+              + "; if any of them should have passed, test the filter with babelqueue-connect preview";
       if (first) {
         LOG.warn("This task {}", warning);
       }

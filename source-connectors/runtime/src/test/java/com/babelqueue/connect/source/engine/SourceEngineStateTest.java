@@ -243,7 +243,9 @@ class SourceEngineStateTest {
       }
       assertThat(log.lines()).singleElement().asString().contains("WARN", "dropped 200;");
     }
-    assertThat(TaskStalls.report(0, walk.metrics).text()).contains("dropped 201;");
+    assertThat(TaskStalls.report(0, walk.metrics).text())
+        .contains("dropped 201;", "preview")
+        .doesNotContain("stop");
     assertThat(walk.metrics.getStall()).isEqualTo("none");
 
     walk.broker.sendMany(1);
