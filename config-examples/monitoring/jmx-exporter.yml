@@ -41,6 +41,16 @@ rules:
     name: babelqueue_queue_depth
     type: GAUGE
     labels: {direction: source, connector: "$1", task: "$2", queue: "$3"}
+  - pattern: "babelqueue.connect<type=source-task, connector=(.+), task=(\\d+), key=(.+)><>OtherConsumers:"
+    name: babelqueue_other_consumers
+    type: GAUGE
+    labels: {direction: source, connector: "$1", task: "$2", queue: "$3"}
+  # Counts by queue.
+  - pattern: "babelqueue.connect<type=source-task, connector=(.+), task=(\\d+), key=(.+)><>queue_(\\w+):"
+    attrNameSnakeCase: true
+    name: babelqueue_queue_$4_total
+    type: COUNTER
+    labels: {direction: source, connector: "$1", task: "$2", queue: "$3"}
   # Counts by topic.
   - pattern: "babelqueue.connect<type=(source|sink)-task, connector=(.+), task=(\\d+), key=(.+)><>(\\w+):"
     attrNameSnakeCase: true

@@ -102,6 +102,7 @@ class MonitoringIT {
             });
       }
       assertThat(prometheus.query("babelqueue_buffered_records")).isNotEmpty();
+      assertThat(prometheus.query("babelqueue_queue_written_total{queue!=\"\"}")).isNotEmpty();
       assertThat(prometheus.query("count_over_time(ALERTS{alertstate=\"firing\"}[1h])")).isEmpty();
 
       proxy.refuse();

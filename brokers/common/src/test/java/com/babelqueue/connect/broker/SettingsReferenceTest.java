@@ -124,7 +124,7 @@ class SettingsReferenceTest {
             "JMX beans are named `babelqueue.connect:type=TYPE,connector=NAME,task=N`, with the types below. Counters"
                 + " start at 0 with the task. From Kafka 4.1 on, the numbers and texts of source and sink tasks are also"
                 + " among the worker's own metrics (`kafka.connect:type=plugins`), with names such as `in-flight-messages`."
-                + " There `queue-depth` has the tag `queue`, and a counter by topic is the sum of all topics.",
+                + " There `queue-depth` has the tag `queue`, and a counter by topic or queue is the sum of all.",
             ordered));
   }
 

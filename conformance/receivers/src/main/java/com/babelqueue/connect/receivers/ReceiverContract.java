@@ -14,14 +14,17 @@ import com.babelqueue.connect.harness.OrdinaryMessage;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.source.PullReceiver;
 import com.babelqueue.connect.source.PushReceiver;
 import com.babelqueue.connect.source.QueueReceiver;
 import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.source.SourceConfig;
+import com.babelqueue.connect.source.engine.QueueDepths;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -163,6 +166,41 @@ public abstract class ReceiverContract {
           .containsOnly(source.broker().numbersMessages(source));
     }
     awaitEmpty();
+  }
+
+  /**
+   * Asserts that the depth check sees another application's consumer. For brokers that tell.
+   *
+   * @param shared the settings with which two connectors share a queue's messages, and can count
+   */
+  protected final void assertSeesAnotherConsumer(
+      QueueDepths.Broker checks, Map<String, String> shared) throws Exception {
+    Map<String, String> settings = settings(queue, broker.address());
+    settings.putAll(shared);
+    open(settings);
+    broker.send(queue, numbers(0, 1));
+    receiveAndAccept(1, 1);
+    Map<String, String> others = new HashMap<>(settings);
+    others.put("name", "old-worker");
+    Receiver other = receiver(ClientTimeouts.generous(others));
+
+    try (DepthCheck check = checks.open(((QueueReceiver<?>) receiver).config())) {
+      check.run();
+      assertThat(check.consumers().get(queue)).as("the task alone").isBetween(0, 1);
+
+      other.open();
+      Await.until(
+          "two consumers are counted",
+          LIMIT,
+          () -> {
+            broker.send(queue, numbers(0, 1));
+            other.receive(1, Long.MAX_VALUE, WAIT);
+            check.run();
+            return check.consumers().equals(Map.of(queue, 2));
+          });
+    } finally {
+      other.close();
+    }
   }
 
   @Test

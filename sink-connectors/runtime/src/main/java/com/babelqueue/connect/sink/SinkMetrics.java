@@ -1,6 +1,7 @@
 package com.babelqueue.connect.sink;
 
 import com.babelqueue.connect.broker.metrics.Loss;
+import com.babelqueue.connect.broker.metrics.OtherConsumers;
 import com.babelqueue.connect.broker.metrics.Stall;
 import com.babelqueue.connect.broker.metrics.TaskDetails;
 import com.babelqueue.connect.broker.metrics.TaskProgress;
@@ -198,7 +199,7 @@ public final class SinkMetrics extends TaskState implements SinkMetricsMXBean {
     forEachLoss(losses::put);
     losses.put(Loss.DELETED_FROM_TOPIC, getDeletedUnread());
     losses.values().removeIf(count -> count == 0);
-    return new TaskDetails(losses, List.of());
+    return new TaskDetails(losses, List.of(), OtherConsumers.NONE);
   }
 
   /**

@@ -142,9 +142,11 @@ public abstract class BridgeSourceConnector extends SourceConnector {
    * Asks the broker for each queue's message count, over a separate connection and without
    * receiving messages. Any thread.
    *
+   * @param consumers receives the counts for {@link DepthCheck#consumers}
    * @return counts by queue, omitting unknown ones; empty by default
    */
-  protected Map<String, Long> depths(SourceConfig parsed) throws BrokerException {
+  protected Map<String, Long> depths(SourceConfig parsed, Map<String, Integer> consumers)
+      throws BrokerException {
     return Map.of();
   }
 
@@ -154,7 +156,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
    * broker's connection limit, since it could lock out a task. Any thread.
    */
   protected DepthCheck depthCheck(SourceConfig parsed) throws BrokerException {
-    return () -> depths(parsed);
+    return DepthCheck.of(consumers -> depths(parsed, consumers));
   }
 
   /**

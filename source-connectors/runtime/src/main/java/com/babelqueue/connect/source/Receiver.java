@@ -328,6 +328,14 @@ public interface Receiver extends AutoCloseable {
   }
 
   /**
+   * Returns the queues whose consumer was replaced or ended since the last call, if the broker may
+   * count both consumers meanwhile; none by default. Any thread may call it.
+   */
+  default Set<String> takeReplaced() {
+    return Set.of();
+  }
+
+  /**
    * How many unread messages the broker has deleted since the last call, for example to keep a
    * length limit. Zero by default, for brokers that do not report it.
    */

@@ -115,6 +115,35 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
    */
   Map<String, Long> getQueueDepth();
 
+  /**
+   * Deliveries received, by queue. The next five tables count their outcomes, and the rest are in
+   * flight. Queues beyond a task's first 100 share the row {@code (others)}.
+   */
+  Map<String, Long> getQueueReceived();
+
+  /** Deliveries whose record Kafka acknowledged, by queue. Dead letters are not included. */
+  Map<String, Long> getQueueWritten();
+
+  /** Deliveries whose dead letter Kafka acknowledged, by queue. */
+  Map<String, Long> getQueueDeadLettered();
+
+  /**
+   * Deliveries that left their queue without a record, such as filtered or rejected ones, by queue.
+   */
+  Map<String, Long> getQueueDropped();
+
+  /** Deliveries that were skipped because Kafka had their message already, by queue. */
+  Map<String, Long> getQueueRepeated();
+
+  /** Deliveries without a record that were left with the broker, to come again, by queue. */
+  Map<String, Long> getQueueReturned();
+
+  /**
+   * Consumers that are not the connector's, by queue; only queues that are known to have any.
+   * Queues beyond the first 100 share the row {@code (others)}.
+   */
+  Map<String, Long> getOtherConsumers();
+
   /** The age of the latest message when it was received; -1 if the broker gave no timestamp. */
   double getLatestMessageAgeSeconds();
 

@@ -11,8 +11,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** What a running task tells the log and {@code status} of skipped matches and lost messages. */
 class TaskReportsTest {
@@ -95,6 +100,29 @@ class TaskReportsTest {
           .last()
           .asString()
           .contains("2000 in total since the task started", "may have lost none");
+    }
+  }
+
+  @Test
+  @Timeout(60)
+  void aStoppingTaskLogsItsTotals() throws Exception {
+    broker.sendMany(3);
+    start();
+    List<SourceRecord> records = new ArrayList<>();
+    while (records.size() < 3) {
+      records.addAll(Objects.requireNonNullElse(task.poll(), List.of()));
+    }
+    task.commitRecord(
+        records.getFirst(), new RecordMetadata(new TopicPartition("orders", 0), 0, 0, 0, 0, 0));
+
+    try (LogCapture log = LogCapture.of("Totals of task")) {
+      task.stop();
+
+      assertThat(log.lines())
+          .singleElement()
+          .asString()
+          .contains(
+              "bridge-0 for queue q: 3 received, 1 written, 0 dead-lettered, 0 dropped, 0 repeated, 2 returned");
     }
   }
 

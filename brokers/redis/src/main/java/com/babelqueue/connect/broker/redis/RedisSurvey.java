@@ -40,7 +40,7 @@ public final class RedisSurvey {
    * Matches the dummy consumer whose name stores a random tag, by which a source detects a
    * recreated stream.
    */
-  private static final Pattern TAG = Pattern.compile(".+-\\d+@[0-9a-f]+", Pattern.DOTALL);
+  public static final Pattern TAG = Pattern.compile(".+-\\d+@[0-9a-f]+", Pattern.DOTALL);
 
   private final RedisConnections connections;
   private final RedisQueueType type;

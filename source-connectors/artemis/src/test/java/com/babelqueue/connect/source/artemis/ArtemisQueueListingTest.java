@@ -108,7 +108,8 @@ class ArtemisQueueListingTest {
       proxy.cutAfterBytes(10_000);
       assertThat(
               new ArtemisSourceConnector()
-                  .depths(new ArtemisSourceConfig(ClientTimeouts.generous(settings))))
+                  .depths(
+                      new ArtemisSourceConfig(ClientTimeouts.generous(settings)), new HashMap<>()))
           .isEqualTo(Map.of("deep", 2L, "deep-1::deep-1", 0L));
     }
   }

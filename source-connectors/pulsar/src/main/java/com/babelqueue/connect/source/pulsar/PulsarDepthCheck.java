@@ -8,16 +8,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads the subscription's backlog in each topic. Not thread-safe. */
-record PulsarDepthCheck(TopicStats stats, List<String> topics, String subscription)
+/** Reads the subscription's backlog and consumers in each topic. Not thread-safe. */
+record PulsarDepthCheck(
+    TopicStats stats, List<String> topics, String subscription, Map<String, Integer> consumers)
     implements DepthCheck {
   @Override
   public Map<String, Long> run() throws BrokerException {
     Map<String, Long> depths = new HashMap<>();
+    consumers.clear();
     for (String topic : topics) {
       stats
-          .backlog(new PulsarTopic(topic), subscription)
-          .ifPresent(depth -> depths.put(topic, depth));
+          .load(new PulsarTopic(topic), subscription)
+          .ifPresent(load -> {
+            depths.put(topic, load.backlog());
+            consumers.put(topic, load.consumers());
+          });
     }
     return depths;
   }

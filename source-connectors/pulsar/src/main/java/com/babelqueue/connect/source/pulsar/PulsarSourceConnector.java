@@ -12,6 +12,7 @@ import com.babelqueue.connect.source.BridgeSourceConnector;
 import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.source.SourceConfig;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
@@ -75,8 +76,9 @@ public final class PulsarSourceConnector extends BridgeSourceConnector {
     PulsarSourceConfig config = (PulsarSourceConfig) parsed;
     return config
         .openStats()
-        .<DepthCheck>map(
-            stats -> new PulsarDepthCheck(stats, config.queues(), config.subscriptionName()))
+        .<DepthCheck>map(stats ->
+            new PulsarDepthCheck(
+                stats, config.queues(), config.subscriptionName(), new HashMap<>()))
         .orElse(Map::of);
   }
 

@@ -6,6 +6,7 @@ import com.babelqueue.connect.receivers.ReceiverContract;
 import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.testbroker.pulsar.PulsarTestBroker;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 
 @SystemTest
 class PulsarReceiverContractTest extends ReceiverContract {
@@ -33,5 +34,16 @@ class PulsarReceiverContractTest extends ReceiverContract {
   @Override
   protected boolean switchesQueues() {
     return false;
+  }
+
+  @Test
+  void seesAnotherConsumer() throws Exception {
+    assertSeesAnotherConsumer(
+        new PulsarSourceConnector()::depthCheck,
+        Map.of(
+            "pulsar.subscription.type",
+            "Shared",
+            "pulsar.admin.url",
+            PulsarTestBroker.shared().admin().url().toString()));
   }
 }

@@ -8,6 +8,7 @@ import com.babelqueue.connect.broker.pulsar.internal.PermitRotation;
 import com.babelqueue.connect.contract.ConnectFixture;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.Await;
+import com.babelqueue.connect.harness.ClientTimeouts;
 import com.babelqueue.connect.harness.NativeMessage;
 import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.source.Delivery;
@@ -685,6 +686,33 @@ class PulsarReceiverFlowTest extends ReceiverFixture {
     }
 
     assertThat(bodies(receive(1))).containsExactly("later");
+  }
+
+  @Test
+  void aConsumerOfAPartitionedTopicCountsOnce() throws Exception {
+    String partitioned = topic + "-parts";
+    broker.admin().createPartitioned(partitioned, 3);
+    Map<String, String> settings =
+        ConnectFixture.sourceSettings(broker, partitioned, "t", "name", "test");
+    settings.put("pulsar.admin.url", broker.admin().url().toString());
+    settings.put("pulsar.subscription.type", "Shared");
+    PulsarSourceConfig config = new PulsarSourceConfig(ClientTimeouts.generous(settings));
+
+    try (PulsarReceiver first = new PulsarReceiver(config, System::nanoTime);
+        PulsarReceiver second = new PulsarReceiver(config, System::nanoTime);
+        DepthCheck check = new PulsarSourceConnector().depthCheck(config)) {
+      first.open();
+      second.open();
+      Await.until(
+          "two consumers are counted",
+          Duration.ofMinutes(1),
+          () -> {
+            first.receive(1, Long.MAX_VALUE, Duration.ofMillis(50));
+            second.receive(1, Long.MAX_VALUE, Duration.ofMillis(50));
+            check.run();
+            return check.consumers().equals(Map.of(partitioned, 2));
+          });
+    }
   }
 
   @Test

@@ -100,6 +100,9 @@ final class ChannelConsumers {
   /** The queues that are no longer read, and whose messages may be among the {@link #orphans}. */
   private final Set<String> dropped = new HashSet<>();
 
+  /** The queues for {@link #takeReplaced}, whose caller's thread removes them. */
+  private final Set<String> replaced = ConcurrentHashMap.newKeySet();
+
   private long tags;
 
   /**
@@ -196,10 +199,21 @@ final class ChannelConsumers {
       running.remove(queue);
     }
     cancelled.removeIf(ended -> ended.queue().equals(queue));
+    replaced.remove(queue);
     credit.remove(queue);
     channels.drop(queue);
     dropped.add(queue);
     return true;
+  }
+
+  /**
+   * Returns the queues whose consumer was replaced since the last call. A quorum queue counts a
+   * cancelled consumer until its messages are settled. Any thread.
+   */
+  Set<String> takeReplaced() {
+    Set<String> taken = Set.copyOf(replaced);
+    replaced.removeAll(taken);
+    return taken;
   }
 
   /** Whether {@link #suspend} would stop any consumer. */
@@ -490,6 +504,7 @@ final class ChannelConsumers {
   private void replace(List<Running> old, int window) throws BrokerException, InterruptedException {
     List<Running> ending = new ArrayList<>();
     for (Running consumer : old) {
+      replaced.add(consumer.queue());
       if (mustOverlap(consumer.queue())) {
         consumer.next =
             window == 0 && consumer.window == 1

@@ -434,6 +434,10 @@ final class ChannelSession implements PushReceiver.Session {
     }
   }
 
+  Set<String> takeReplaced() {
+    return consumers.takeReplaced();
+  }
+
   /** See {@link com.babelqueue.connect.source.Receiver#prepareReconnect}. */
   boolean prepareReconnect() {
     overlaps = connection.isOpen() && queues.stream().anyMatch(consumers::mustOverlap);

@@ -51,8 +51,8 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
   private final BrokerLimits limits = new BrokerLimits();
   private final UndeliverableMessages undeliverable;
 
-  /** The last session; null before the first. Owned by the engine's thread. */
-  private @Nullable ChannelSession last;
+  /** The last session; null before the first. Written by the engine's thread. */
+  private volatile @Nullable ChannelSession last;
 
   /**
    * The allocator in use: {@link #credit}, or a smaller one if the broker limits unacknowledged
@@ -237,6 +237,12 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
   @Override
   public boolean hasCredit(String queue) {
     return last != null && last.hasCredit(queue);
+  }
+
+  @Override
+  public Set<String> takeReplaced() {
+    ChannelSession session = last;
+    return session == null ? Set.of() : session.takeReplaced();
   }
 
   @Override

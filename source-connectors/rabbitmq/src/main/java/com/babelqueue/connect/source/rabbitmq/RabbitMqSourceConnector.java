@@ -108,7 +108,8 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
   }
 
   @Override
-  protected Map<String, Long> depths(SourceConfig parsed) throws BrokerException {
+  protected Map<String, Long> depths(SourceConfig parsed, Map<String, Integer> consumers)
+      throws BrokerException {
     RabbitMqSourceConfig config = (RabbitMqSourceConfig) parsed;
     Map<String, Long> found = new HashMap<>();
     // Skip streams, whose count includes messages already read.
@@ -118,7 +119,10 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
             try (Channel channel = connection.createChannel()) {
               for (String queue : config.queues()) {
                 QueueCounts.of(channel, queue, System::nanoTime)
-                    .ifPresent(counts -> found.put(queue, (long) counts.messages()));
+                    .ifPresent(counts -> {
+                      found.put(queue, (long) counts.messages());
+                      consumers.put(queue, counts.consumers());
+                    });
               }
             } catch (IOException | TimeoutException | ShutdownSignalException e) {
               throw failures.inUse("cannot count messages", e);

@@ -12,6 +12,7 @@ import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.source.Delivery;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -211,6 +212,33 @@ class RabbitMqFlowTest extends ReceiverFixture {
     assertThat(bodies(receiveAsTheEngineDoes(200))).isEqualTo(numbers(1, 200));
   }
 
+  /** Why a task that has replaced a consumer cannot tell its own consumers from others. */
+  @Test
+  void aQuorumQueueCountsAReplacedConsumerUntilItsMessagesAreSettled() throws Exception {
+    declare("quorum");
+    publishNumbers(600);
+    open(Map.of("max.in.flight.messages", "600", "max.in.flight.bytes", "2000000"));
+    List<Delivery> held = receive(600);
+
+    assertThat(countedConsumers()).isGreaterThan(1);
+    assertThat(receiver.takeReplaced()).containsExactly(queue);
+    assertThat(receiver.takeReplaced()).isEmpty();
+
+    receiver.accept(held);
+    Await.until("only one is left", LIMIT, () -> countedConsumers() == 1);
+  }
+
+  private int countedConsumers() {
+    Map<String, Integer> consumers = new HashMap<>();
+    return Await.value(
+        "the broker counts",
+        LIMIT,
+        () -> {
+          new RabbitMqSourceConnector().depths(config(Map.of()), consumers);
+          return Optional.ofNullable(consumers.get(queue));
+        });
+  }
+
   @Test
   void aSlowQuorumQueueNeverHasADepthOfZero() throws Exception {
     declare("quorum");
@@ -223,7 +251,9 @@ class RabbitMqFlowTest extends ReceiverFixture {
             LIMIT,
             () ->
                 Optional.ofNullable(
-                    new RabbitMqSourceConnector().depths(config(Map.of())).get(queue)));
+                    new RabbitMqSourceConnector()
+                        .depths(config(Map.of()), new HashMap<>())
+                        .get(queue)));
 
     assertThat(firstKnown).isEqualTo(5);
   }

@@ -3,9 +3,11 @@ package com.babelqueue.connect.source.rabbitmq;
 import com.babelqueue.connect.contract.SystemTest;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.receivers.ReceiverContract;
+import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.testbroker.rabbitmq.SharedRabbitMq;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 
 @SystemTest
 class RabbitMqReceiverContractTest extends ReceiverContract {
@@ -26,5 +28,13 @@ class RabbitMqReceiverContractTest extends ReceiverContract {
   @Override
   protected boolean pausesQueues() {
     return true;
+  }
+
+  @Test
+  void seesAnotherConsumer() throws Exception {
+    assertSeesAnotherConsumer(
+        config ->
+            DepthCheck.of(consumers -> new RabbitMqSourceConnector().depths(config, consumers)),
+        Map.of());
   }
 }

@@ -13,6 +13,7 @@ import com.babelqueue.connect.broker.survey.QueueFacts.Member;
 import com.babelqueue.connect.broker.survey.QueueFacts.Subscription;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.source.BridgeSourceConnector;
+import com.babelqueue.connect.source.DepthCheck;
 import com.babelqueue.connect.source.NamedQueues;
 import com.babelqueue.connect.source.QueueListing;
 import com.babelqueue.connect.source.SourceConfig;
@@ -25,7 +26,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
@@ -165,7 +168,8 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
   }
 
   @Override
-  protected Map<String, Long> depths(SourceConfig parsed) throws BrokerException {
+  protected Map<String, Long> depths(SourceConfig parsed, Map<String, Integer> consumers)
+      throws BrokerException {
     RedisSourceConfig config = (RedisSourceConfig) parsed;
     Map<String, Long> depths = new HashMap<>();
     forEachQueue(
@@ -179,9 +183,11 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
           }
           try {
             for (StreamGroupInfo group : redis.xinfoGroups(queue)) {
-              if (group.getName().equals(config.streamGroup())
-                  && group.getGroupInfo().get("lag") instanceof Long lag) {
-                depths.put(queue, lag);
+              if (group.getName().equals(config.streamGroup())) {
+                if (group.getGroupInfo().get("lag") instanceof Long lag) {
+                  depths.put(queue, lag);
+                }
+                countConsumers(config, redis, queue).ifPresent(all -> consumers.put(queue, all));
               }
             }
           } catch (JedisDataException e) {
@@ -192,6 +198,25 @@ public final class RedisSourceConnector extends BridgeSourceConnector {
           }
         });
     return depths;
+  }
+
+  /**
+   * Counts the group's active consumers; empty if Redis refuses. It also lists consumers that have
+   * gone, and the connector's own can be idle, so each task counts once whenever others are active.
+   */
+  private static OptionalInt countConsumers(RedisSourceConfig config, Jedis redis, String stream) {
+    Pattern own = Pattern.compile(Pattern.quote(config.connectorName()) + "-\\d+");
+    try {
+      long others =
+          redis.xinfoConsumers2(stream, config.streamGroup()).stream()
+              .filter(consumer -> consumer.getIdle() < DepthCheck.CONSUMER_PERIOD.toMillis())
+              .filter(consumer -> !own.matcher(consumer.getName()).matches())
+              .filter(consumer -> !RedisSurvey.TAG.matcher(consumer.getName()).matches())
+              .count();
+      return OptionalInt.of(others == 0 ? 0 : (int) others + config.readerOf(stream).count());
+    } catch (JedisDataException e) {
+      return OptionalInt.empty();
+    }
   }
 
   private static void forEachQueue(

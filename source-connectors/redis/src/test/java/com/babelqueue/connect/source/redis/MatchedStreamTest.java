@@ -244,7 +244,8 @@ class MatchedStreamTest {
 
   @Test
   void aStreamThatIsGoneHasNoBacklog() throws Exception {
-    assertThat(new RedisSourceConnector().depths(config(JOB))).isEqualTo(Map.of(JOB, 0L));
+    assertThat(new RedisSourceConnector().depths(config(JOB), new HashMap<>()))
+        .isEqualTo(Map.of(JOB, 0L));
   }
 
   private static String[] pairs(String... more) {

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.source.engine;
 
+import com.babelqueue.connect.source.engine.QueueTotals.Count;
 import com.babelqueue.connect.source.mapping.RecordMappingResult;
 import com.babelqueue.connect.source.offsets.DeliveryTracking;
 import java.util.ArrayList;
@@ -63,6 +64,7 @@ final class Admission {
   /** Handles a message that Kafka does not have yet. */
   private void admit(InFlightMessage message, List<InFlightMessage> mapped) {
     if (lastDeliveries.wasRescued(message)) {
+      message.count(Count.REPEATED);
       metrics.redeliveriesSkipped.increment();
       tracking.record(message, "");
       settlements.acknowledge(message);

@@ -12,6 +12,7 @@ import com.babelqueue.connect.envelope.ContractHeaders;
 import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.engine.QueueTotals.Count;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -146,6 +147,7 @@ final class Deduplication {
         admitted.add(message);
       } else if (verdict == Verdict.DUPLICATE) {
         LOG.debug("Task {} skips {}, whose record is in Kafka", name, message);
+        message.count(Count.REPEATED);
         metrics.deduplicated.increment(message.topic());
         settlements.acknowledge(message);
       }

@@ -96,6 +96,7 @@ public final class EngineThread implements Runnable {
         };
     metrics.skipped = search == null ? receiver::skippedMatches : search::skipped;
     metrics.inDoubt = tracking::inDoubt;
+    metrics.replaced = receiver::takeReplaced;
 
     TopicStates topics = topicStates(config);
     String name = "babelqueue-" + TaskSettings.name(config);
@@ -195,6 +196,7 @@ public final class EngineThread implements Runnable {
       engine.fail(e);
       throw e;
     } finally {
+      engine.logTotals();
       settlers.shutdownNow();
       if (topics != null) {
         topics.close();

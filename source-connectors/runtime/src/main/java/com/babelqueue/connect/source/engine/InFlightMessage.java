@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.engine;
 
 import com.babelqueue.connect.envelope.PutAsideHeaders;
 import com.babelqueue.connect.source.Delivery;
+import com.babelqueue.connect.source.engine.QueueTotals.Count;
 import com.babelqueue.connect.source.mapping.Poison;
 import com.babelqueue.connect.source.watch.WatchedMessage;
 import java.util.Comparator;
@@ -78,6 +79,12 @@ final class InFlightMessage extends WatchedMessage {
   private int unreported;
   private boolean inKafka;
   private boolean sentAlone;
+
+  /** Whether the message's records are in the {@link RecordHandoff}, or with Connect. */
+  private boolean awaitsReport;
+
+  /** The counts of the message's queue, until they have the message's outcome. */
+  private QueueTotals.@Nullable Counts counts;
 
   /**
    * The position of the message's last record among all records that Connect has polled; 0 until
@@ -187,6 +194,35 @@ final class InFlightMessage extends WatchedMessage {
 
   void closed() {
     moveTo(State.CLOSED);
+    if (!awaitsReport) {
+      count(Count.RETURNED);
+    }
+  }
+
+  /** Counts the message as received. */
+  void countIn(QueueTotals totals) {
+    counts = totals.received(delivery().queue());
+  }
+
+  /** Counts the message's outcome, unless it has one already. */
+  void count(Count outcome) {
+    if (counts != null) {
+      counts.increment(outcome);
+      counts = null;
+    }
+  }
+
+  /** Counts a message whose records are all in Kafka. */
+  void countWritten() {
+    count(deadLetter || replaced || letterHeaders() != null ? Count.DEAD_LETTERED : Count.WRITTEN);
+  }
+
+  /** Notes that no report follows, which a closed message's outcome had to wait for. */
+  void endWrite() {
+    awaitsReport = false;
+    if (state == State.CLOSED) {
+      count(Count.RETURNED);
+    }
   }
 
   /**
@@ -252,6 +288,7 @@ final class InFlightMessage extends WatchedMessage {
   List<SourceRecord> write() {
     List<SourceRecord> all = records;
     records = List.of();
+    awaitsReport = true;
     moveTo(State.WRITING);
     return all;
   }
@@ -271,7 +308,14 @@ final class InFlightMessage extends WatchedMessage {
    */
   boolean reported(boolean kafkaHasIt) {
     inKafka &= kafkaHasIt;
-    return --unreported == 0;
+    if (--unreported != 0) {
+      return false;
+    }
+    if (inKafka) {
+      countWritten();
+    }
+    endWrite();
+    return true;
   }
 
   /** Whether Kafka has all records that were reported. */

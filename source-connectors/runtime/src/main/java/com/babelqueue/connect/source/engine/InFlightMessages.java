@@ -50,6 +50,7 @@ final class InFlightMessages {
 
   InFlightMessage add(Delivery delivery) {
     InFlightMessage message = new InFlightMessage(delivery, received++, now);
+    message.countIn(metrics.totals);
     open.add(message);
     bytes += delivery.size();
     arrivedBytes += delivery.size();

@@ -110,6 +110,8 @@ final class KeptMessages {
   /** Handles Connect's report of the first message. */
   void reported(InFlightMessage message) {
     if (message.isInKafka()) {
+      message.countIn(metrics.totals);
+      message.countWritten();
       metrics.written();
       if (message.deadLetter || message.replaced) {
         metrics.deadLettered.increment();

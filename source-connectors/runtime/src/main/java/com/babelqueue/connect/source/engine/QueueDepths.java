@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Polls the broker for the depths of a task's queues. It has its own thread and connection, so that
- * a slow or refused request does not affect message delivery.
+ * Polls the broker for the depths and consumers of a task's queues. It has its own thread and
+ * connection, so that a slow or refused request does not affect message delivery.
  */
 public final class QueueDepths implements AutoCloseable {
   private static final EscapingLogger LOG = EscapingLogger.of(QueueDepths.class);
@@ -34,6 +34,7 @@ public final class QueueDepths implements AutoCloseable {
   private final Supplier<@Nullable SourceConfig> reading;
   private final Broker broker;
   private final SourceMetrics metrics;
+  private final ConsumerWatch consumers;
 
   /** The open depth check; null without a connection. Owned by {@link #thread}. */
   private @Nullable DepthCheck check;
@@ -62,6 +63,7 @@ public final class QueueDepths implements AutoCloseable {
     this.reading = reading;
     this.broker = broker;
     this.metrics = metrics;
+    this.consumers = new ConsumerWatch(metrics);
     this.worker = worker;
     thread = LogContext.thread(() -> run(interval.toMillis()), "babelqueue-queue-depths");
     if (!interval.isZero()) {
@@ -98,20 +100,21 @@ public final class QueueDepths implements AutoCloseable {
   /** Updates the metrics; returns false after a failure that is not retriable. */
   boolean measure() {
     boolean allowed = true;
+    SourceConfig config = reading.get();
     try {
-      metrics.depths(lookUp());
+      metrics.depths(lookUp(config));
     } catch (BrokerException | RuntimeException e) {
       LOG.debug("The depth of the queues is unknown", e);
       metrics.depths(Map.of());
       disconnect();
       allowed = e instanceof BrokerException failure && failure.isRetriable();
     }
+    consumers.update(config, check == null ? Map.of() : check.consumers());
     worker.accept(metrics.getQueueDepth());
     return allowed;
   }
 
-  private Map<String, Long> lookUp() throws BrokerException {
-    SourceConfig config = reading.get();
+  private Map<String, Long> lookUp(@Nullable SourceConfig config) throws BrokerException {
     boolean connected = metrics.getConnected() == 1;
     if (check != null && connected && config != null && config.queues().equals(queues)) {
       try {

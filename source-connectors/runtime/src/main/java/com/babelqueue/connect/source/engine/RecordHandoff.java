@@ -195,6 +195,7 @@ public final class RecordHandoff {
     try {
       for (BridgeSourceRecord record : records) {
         if (which.test(messageOf(record)) && unreported.remove(messageOf(record))) {
+          messageOf(record).endWrite();
           removed.add(messageOf(record));
         }
       }

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.source.engine;
 
 import com.babelqueue.connect.source.engine.InFlightMessage.State;
+import com.babelqueue.connect.source.engine.QueueTotals.Count;
 import com.babelqueue.connect.source.offsets.DeliveryTracking;
 import java.time.Duration;
 import java.util.HashMap;
@@ -69,6 +70,7 @@ final class RedeliveryCheck {
       ifNew.accept(message);
       return;
     }
+    message.count(Count.REPEATED);
     metrics.redeliveriesSkipped.increment();
     if (message.isSkippedOnAssumption()) {
       metrics.redeliveriesAssumed.increment();

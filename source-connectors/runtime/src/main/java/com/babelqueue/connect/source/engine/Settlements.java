@@ -6,6 +6,7 @@ import com.babelqueue.connect.broker.retry.RepeatedWarnings;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.source.Receiver.Unsettled;
+import com.babelqueue.connect.source.engine.QueueTotals.Count;
 import com.babelqueue.connect.source.engine.SettlementBatch.Kind;
 import com.babelqueue.connect.source.offsets.DeliveryTracking;
 import java.time.Duration;
@@ -376,6 +377,9 @@ final class Settlements {
           .filter(message -> refused.contains(message.delivery()))
           .forEach(this::holdAgain);
     }
+    if (batch.kind() != Kind.RELEASE) {
+      countDropped(messages, refused);
+    }
     inFlight.settled(messages);
     counter(batch.kind()).add(messages.size() - (long) unsettled.size());
     if (batch.kind() == Kind.ACCEPT) {
@@ -413,6 +417,15 @@ final class Settlements {
           batch.kind(),
           unsettled.get(0).delivery(),
           unsettled.get(0).reason());
+    }
+  }
+
+  /** Counts as dropped the messages that have left their queue without another outcome. */
+  private static void countDropped(List<InFlightMessage> messages, Set<Delivery> refused) {
+    for (InFlightMessage message : messages) {
+      if (refused.isEmpty() || !refused.contains(message.delivery())) {
+        message.count(Count.DROPPED);
+      }
     }
   }
 

@@ -361,6 +361,10 @@ public final class SourceEngine {
     warnings.close();
   }
 
+  void logTotals() {
+    metrics.totals.log(name);
+  }
+
   /** Fails the task and closes the engine, when the engine's thread ends unexpectedly. */
   void fail(Throwable cause) {
     handoff.fail(log.fatal("failed unexpectedly", cause));

@@ -2,6 +2,7 @@ package com.babelqueue.connect.source.engine;
 
 import com.babelqueue.connect.broker.metrics.Intake;
 import com.babelqueue.connect.broker.metrics.Loss;
+import com.babelqueue.connect.broker.metrics.OtherConsumers;
 import com.babelqueue.connect.broker.metrics.SkippedMatches;
 import com.babelqueue.connect.broker.metrics.Stall;
 import com.babelqueue.connect.broker.metrics.TaskDetails;
@@ -9,10 +10,13 @@ import com.babelqueue.connect.broker.metrics.TaskState;
 import com.babelqueue.connect.logging.PrintableText;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.SourceMetricsMXBean;
+import com.babelqueue.connect.source.engine.QueueTotals.Count;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -43,6 +47,7 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   final LongAdder redeliveriesAssumed = new LongAdder();
   private final LongAdder forgottenMessages = new LongAdder();
   final LongAdder deletedUnread = new LongAdder();
+  final QueueTotals totals = new QueueTotals();
 
   /**
    * Counts prefetched messages that the receiver requeued; the engine's requeues are in {@link
@@ -58,6 +63,9 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
 
   /** The latest depth of each queue. Written by the thread of {@link QueueDepths}. */
   private volatile Map<String, Long> depths = Map.of();
+
+  /** Written by the thread of {@link QueueDepths}. */
+  volatile OtherConsumers otherConsumers = OtherConsumers.NONE;
 
   /** How many queues are measured. Written by the thread of {@link QueueDepths}. */
   private volatile int queues = 1;
@@ -107,7 +115,7 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
 
   /**
    * Supplies the number of messages that are in Kafka and may be redelivered. This and the next
-   * three suppliers are set before JMX registration.
+   * four suppliers are set before JMX registration.
    */
   volatile LongSupplier inDoubt = () -> 0;
 
@@ -116,6 +124,8 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   volatile Supplier<Map<String, String>> unreadable = Map::of;
 
   volatile Supplier<List<SkippedMatches>> skipped = List::of;
+
+  volatile Supplier<Set<String>> replaced = Set::of;
 
   /** The topic for {@link #getSilentTopic}. Written by the engine's thread. */
   private volatile String silentTopic = "";
@@ -350,6 +360,52 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   }
 
   @Override
+  public Map<String, Long> getQueueReceived() {
+    return totals.snapshot(Count.RECEIVED);
+  }
+
+  @Override
+  public Map<String, Long> getQueueWritten() {
+    return totals.snapshot(Count.WRITTEN);
+  }
+
+  @Override
+  public Map<String, Long> getQueueDeadLettered() {
+    return totals.snapshot(Count.DEAD_LETTERED);
+  }
+
+  @Override
+  public Map<String, Long> getQueueDropped() {
+    return totals.snapshot(Count.DROPPED);
+  }
+
+  @Override
+  public Map<String, Long> getQueueRepeated() {
+    return totals.snapshot(Count.REPEATED);
+  }
+
+  @Override
+  public Map<String, Long> getQueueReturned() {
+    return totals.snapshot(Count.RETURNED);
+  }
+
+  @Override
+  public Map<String, Long> getOtherConsumers() {
+    Map<String, Long> rows = new TreeMap<>();
+    new TreeMap<>(currentConsumers().byQueue())
+        .forEach((queue, count) ->
+            rows.merge(
+                rows.size() < QueueTotals.MAX_QUEUES ? PrintableText.of(queue) : QueueTotals.OTHERS,
+                (long) count,
+                Long::sum));
+    return rows;
+  }
+
+  private OtherConsumers currentConsumers() {
+    return hasFailed() ? OtherConsumers.NONE : otherConsumers;
+  }
+
+  @Override
   public double getLatestMessageAgeSeconds() {
     return latestMessageAge;
   }
@@ -403,6 +459,7 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
     waiting = last(waiting);
     unreadable = Map::of;
     skipped = List::of;
+    replaced = Set::of;
   }
 
   private static LongSupplier last(LongSupplier count) {
@@ -428,6 +485,8 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   public TaskDetails details() {
     long deleted = getDeletedUnread();
     return new TaskDetails(
-        deleted == 0 ? Map.of() : Map.of(Loss.DELETED_UNREAD, deleted), skipped.get());
+        deleted == 0 ? Map.of() : Map.of(Loss.DELETED_UNREAD, deleted),
+        skipped.get(),
+        currentConsumers());
   }
 }

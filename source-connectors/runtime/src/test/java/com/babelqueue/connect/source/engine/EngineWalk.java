@@ -1,5 +1,7 @@
 package com.babelqueue.connect.source.engine;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.babelqueue.connect.broker.BrokerBinding;
 import com.babelqueue.connect.broker.idempotency.Deduplicator;
 import com.babelqueue.connect.broker.message.NativeFields;
@@ -13,6 +15,7 @@ import com.babelqueue.connect.source.TestSourceConfig;
 import com.babelqueue.connect.source.TestTicker;
 import com.babelqueue.connect.source.TickingClock;
 import com.babelqueue.connect.source.assignment.QueueSearch;
+import com.babelqueue.connect.source.engine.QueueTotals.Count;
 import com.babelqueue.connect.source.mapping.RecordMapper;
 import com.babelqueue.connect.source.offsets.DeliveryTracking;
 import com.babelqueue.connect.source.watch.BridgeSourceRecord;
@@ -145,6 +148,19 @@ public final class EngineWalk {
     for (int i = 0; i < SETTLE_DOWN; i++) {
       engine.step();
     }
+    assertThat(withoutOutcome())
+        .as("deliveries without a counted outcome")
+        .isBetween(0L, metrics.getInFlightMessages() + handoff.unreported());
+  }
+
+  private long withoutOutcome() {
+    long left = 0;
+    for (Count count : Count.values()) {
+      for (long ofQueue : metrics.totals.snapshot(count).values()) {
+        left += count == Count.RECEIVED ? ofQueue : -ofQueue;
+      }
+    }
+    return left;
   }
 
   /**
