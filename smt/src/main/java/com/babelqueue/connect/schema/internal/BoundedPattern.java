@@ -3,7 +3,6 @@ package com.babelqueue.connect.schema.internal;
 import com.babelqueue.connect.schema.internal.EcmaSyntax.Form;
 import com.networknt.schema.SchemaException;
 import com.networknt.schema.regex.RegularExpression;
-import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +29,7 @@ public final class BoundedPattern implements RegularExpression {
 
   private final Pattern fast;
   private final Pattern general;
-  private final IntPredicate unlikeEcma;
+  private final StandIns standIns;
   private final com.google.re2j.@Nullable Pattern linear;
   private final long readsPerCharacter;
   private final ValidationBudget budget;
@@ -38,10 +37,14 @@ public final class BoundedPattern implements RegularExpression {
   /** Just under the shortest text that overflowed the stack, which is slow to repeat. */
   private int overflowLength = Integer.MAX_VALUE;
 
+  /**
+   * Compiles all forms at once. So a faulty pattern is refused at the start, and no form is
+   * compiled on a stack that a deep value has nearly filled.
+   */
   public BoundedPattern(String regex, ValidationBudget budget) {
     this.fast = EcmaSyntax.compile(regex, Form.FAST);
     this.general = EcmaSyntax.compile(regex, Form.GENERAL);
-    this.unlikeEcma = EcmaSyntax.unlikeEcma(regex);
+    this.standIns = new StandIns(regex);
     this.linear = EcmaSyntax.compileLinear(regex);
     this.readsPerCharacter = READS_PER_PAIR * (regex.length() + 1);
     this.budget = budget;
@@ -99,7 +102,7 @@ public final class BoundedPattern implements RegularExpression {
     }
   }
 
-  /** Signals that the fast form has read a character for which it may be wrong. */
+  /** Signals that the fast form has read a character without a stand-in. */
   private static final class UnlikeEcma extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -127,10 +130,14 @@ public final class BoundedPattern implements RegularExpression {
         throw new TooManyReads();
       }
       char c = text.charAt(index);
-      if (c >= 0x80 && form == Form.FAST && unlikeEcma.test(c)) {
+      if (c < 0x80 || form != Form.FAST) {
+        return c;
+      }
+      int standIn = standIns.of(c);
+      if (standIn == StandIns.NONE) {
         throw new UnlikeEcma();
       }
-      return c;
+      return (char) standIn;
     }
 
     @Override

@@ -3,7 +3,6 @@ package com.babelqueue.connect.schema.internal;
 import com.networknt.schema.regex.RegularExpressions;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -18,8 +17,8 @@ final class EcmaSyntax {
   /** The translations of a pattern. */
   enum Form {
     /**
-     * Keeps Java's fast {@code .}, {@code \s} and {@code \b}, so it is wrong for text with some
-     * {@link #unlikeEcma characters}. Each repetition of a group takes stack space.
+     * Keeps Java's fast {@code .}, {@code \s} and {@code \b}, so it must read {@link StandIns} for
+     * some characters. Each repetition of a group takes stack space.
      */
     FAST,
 
@@ -30,6 +29,7 @@ final class EcmaSyntax {
     LINEAR
   }
 
+  private static final String LINE_END = "[\\n\\r\\x{2028}\\x{2029}]";
   private static final String IN_LINE = "[^\\n\\r\\x{2028}\\x{2029}]";
 
   // RE2/J has no class within a class. The last escape keeps a following hyphen literal.
@@ -48,7 +48,6 @@ final class EcmaSyntax {
   /** A batched group is written three times, so nested ones must stop growing somewhere. */
   private static final int MAX_BATCHED_LENGTH = 100_000;
 
-  private static final Pattern ANY_CHARACTER = Pattern.compile("(?<!\\\\)\\[\\\\s\\\\S]");
   private static final Pattern ASSERTION = Pattern.compile("[$^]|\\\\[bBAz]");
   private static final Pattern FLAGS = Pattern.compile("(\\^?)\\(\\?([ims]+)\\)");
   private static final Pattern LOOKAROUND = Pattern.compile("\\(\\?(<?)[=!]");
@@ -137,17 +136,6 @@ final class EcmaSyntax {
     return anchor + (flags.contains("i") ? "(?iu)" : "") + rest;
   }
 
-  /** Returns the characters beyond ASCII for which the fast form of a pattern may be wrong. */
-  static IntPredicate unlikeEcma(String regex) {
-    String rest = ANY_CHARACTER.matcher(regex).replaceAll("");
-    if (rest.contains("\\b") || rest.contains("\\B")) {
-      return c -> true;
-    }
-    return rest.contains("\\s") || rest.contains("\\S")
-        ? c -> c == 0x85 || c == 0xFEFF || Character.isSpaceChar(c)
-        : c -> c == 0x85;
-  }
-
   private String alternatives(Scope scope, boolean outermost) {
     StringBuilder java = new StringBuilder();
     boolean first = true;
@@ -162,16 +150,7 @@ final class EcmaSyntax {
   /** Translates an assertion, or an atom with its quantifier. */
   private String term(Scope scope, boolean startsMatch) {
     if (take(ASSERTION)) {
-      if (form != Form.GENERAL && token.group().startsWith("\\")) {
-        return token.group();
-      }
-      return switch (token.group()) {
-        case "^" -> scope.multiline ? "(?<!" + IN_LINE + ")" : "^";
-        case "$" -> scope.multiline ? "(?!" + IN_LINE + ")" : "\\z";
-        case "\\A", "\\z" -> token.group();
-        case "\\b" -> "(?:(?<=\\w)(?!\\w)|(?<!\\w)(?=\\w))";
-        default -> "(?:(?<=\\w)(?=\\w)|(?<!\\w)(?!\\w))";
-      };
+      return assertion(token.group(), scope, startsMatch);
     }
     if (take(LOOKAROUND)) {
       boolean behind = !token.group(1).isEmpty();
@@ -187,6 +166,28 @@ final class EcmaSyntax {
       atoms += (atoms - before) * Double.parseDouble(count);
     }
     return repeated(atom, scope, startsMatch);
+  }
+
+  private String assertion(String assertion, Scope scope, boolean startsMatch) {
+    if (form != Form.GENERAL && assertion.startsWith("\\")) {
+      return assertion;
+    }
+    if (scope.multiline && startsMatch && assertion.equals("^")) {
+      // Skips whole lines, since a lookbehind is slow to try at each character. Java repeats an
+      // atomic group without using stack space.
+      return "^(?>(?>" + inLine() + "*)[\\s\\S])*?";
+    }
+    return switch (assertion) {
+      case "^" -> scope.multiline ? "(?<!" + IN_LINE + ")" : "^";
+      case "$" -> scope.multiline ? "(?=" + LINE_END + "|\\z)" : "\\z";
+      case "\\A", "\\z" -> assertion;
+      case "\\b" -> "(?:(?<=\\w)(?!\\w)|(?<!\\w)(?=\\w))";
+      default -> "(?:(?<=\\w)(?=\\w)|(?<!\\w)(?!\\w))";
+    };
+  }
+
+  private String inLine() {
+    return form == Form.FAST ? "." : IN_LINE;
   }
 
   private String repeated(String atom, Scope scope, boolean startsMatch) {
@@ -252,7 +253,7 @@ final class EcmaSyntax {
       return characterClass();
     }
     if (take(".")) {
-      return scope.dotAll ? "[\\s\\S]" : form == Form.FAST ? "." : IN_LINE;
+      return scope.dotAll ? "[\\s\\S]" : inLine();
     }
     char next = regex.charAt(position);
     require(next != '(', "has a group that ECMA-262 lacks; for a(?i)bc write a(?i:bc)");

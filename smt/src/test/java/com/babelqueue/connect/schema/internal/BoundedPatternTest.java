@@ -47,6 +47,11 @@ class BoundedPatternTest {
         arguments("(?m)\\Aa$\\n^b\\z", "a\nb", "a\nb\n"),
         arguments("^(?i).*a$", "bA", "\nA"),
         arguments("(?m:^a$)", "b\ra\u2028", "ba"),
+        arguments("(?m)^$", "a\r\nb", "a\nb"),
+        arguments("(?m)^$", "a\n", "a"),
+        arguments("(?m)^a$|^b$", "😀\u2029b\rc", "c\u0085a"),
+        arguments("\\b\\W|x", "é a.", "é. "),
+        arguments("\\b$", "éa", "aé"),
         arguments("a{2,}b", "caaab", "cab"));
   }
 
@@ -140,6 +145,7 @@ class BoundedPatternTest {
         "^(a|b)*?c(a|b){2,}$; ab; cab",
         "^(a|😀){1,9000000}$; a😀; a",
         "^.{0,9000000}$; a😀; a",
+        "(?m)^b$; 'a\n'; b",
         ".*b; a; 'a\nb'"
       })
   void matchesMegabytesInLinearSteps(String regex, String unit, String end) {
@@ -177,6 +183,43 @@ class BoundedPatternTest {
             .isEqualTo(java.matcher(text).find());
       }
     }
+  }
+
+  @Test
+  void standInsChangeNoVerdict() {
+    String[] atoms = {
+      "\\b", "\\B", "\\s", "\\S", "\\W", ".", "[^a]", "a", "é", "\\v", "[\\t-a]", "\\p{L}",
+      "(?i:k)", "(.)\\1", "\\uFFFD", "😀", "^", "$", "(?m:$)"
+    };
+    int[] characters =
+        "aé\u0301 \u000b\u00a0\ufeff\u0085\u2028\u212A😀𝐀\ud800".codePoints().toArray();
+    for (String first : atoms) {
+      for (String second : atoms) {
+        String regex = first + second;
+        BoundedPattern bounded = new BoundedPattern(regex, budget);
+        Pattern general = EcmaSyntax.compile(regex, Form.GENERAL);
+        for (int one : characters) {
+          for (int other : characters) {
+            String text = Character.toString(one) + Character.toString(other);
+            budget.reset(0);
+            assertThat(bounded.matches(text))
+                .as("%s on U+%X U+%X", regex, one, other)
+                .isEqualTo(general.matcher(text).find());
+          }
+        }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'\\bend\\b', é", "'\\send$', '\u00a0'"})
+  void aLateCharacterBeyondAsciiCausesNoSecondMatch(String regex, String character) {
+    String start = "word ".repeat(1_000);
+    assertThat(matches(regex, start + " end")).isTrue();
+    long ascii = budget.steps();
+
+    assertThat(matches(regex, start + character + "end")).isTrue();
+    assertThat(budget.steps()).isLessThan(ascii + 5);
   }
 
   private static String regex(Random random, int depth) {
