@@ -253,6 +253,14 @@ class DraftSevenGrowthTest {
   }
 
   @Test
+  void aMegabyteOfLongNumbersPassesItsBounds() throws IOException {
+    DraftSevenSchema schema =
+        schema("{'items':{'minimum':0.5,'exclusiveMinimum':0,'not':{'const':1}}}");
+
+    assertThat(violation(schema, list(1_000, i -> "7".repeat(999)))).isNull();
+  }
+
+  @Test
   void uniqueItemsThatDifferOnlyInNestedMembersTakeLinearSteps() throws IOException {
     DraftSevenSchema schema = schema("{'uniqueItems':true}");
 

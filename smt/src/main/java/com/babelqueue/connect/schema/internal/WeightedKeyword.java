@@ -18,8 +18,7 @@ record WeightedKeyword(KeywordValidator keyword, int size, Weight weight)
   private static final Weight BY_NAMES = (size, value) -> value.isObject() ? 2L * size : 0;
   private static final Weight BY_LENGTH =
       (size, value) -> value.isString() ? value.stringValue().length() / 16 : 0;
-  private static final Weight BY_DIGITS =
-      (size, value) -> isShortDecimal(value) ? 20 : digitReads(value);
+  private static final Weight BY_DIGITS = (size, value) -> 2 * digits(value);
 
   /** The measured weights, by keyword. */
   static final Map<String, Weight> WEIGHTS =
@@ -32,12 +31,13 @@ record WeightedKeyword(KeywordValidator keyword, int size, Weight weight)
           Map.entry("minLength", BY_LENGTH),
           Map.entry("maxLength", BY_LENGTH),
           Map.entry("const", BY_DIGITS),
-          Map.entry("enum", BY_DIGITS),
+          Map.entry("enum", (size, value) -> isShortDecimal(value) ? 20 : conversionReads(value)),
           Map.entry("minimum", BY_DIGITS),
           Map.entry("maximum", BY_DIGITS),
           Map.entry("exclusiveMinimum", BY_DIGITS),
           Map.entry("exclusiveMaximum", BY_DIGITS),
-          Map.entry("multipleOf", (size, value) -> value.isNumber() ? 30 + digitReads(value) : 0));
+          Map.entry(
+              "multipleOf", (size, value) -> value.isNumber() ? 30 + conversionReads(value) : 0));
 
   /** The work of a keyword, in character reads. */
   interface Weight {
@@ -57,10 +57,13 @@ record WeightedKeyword(KeywordValidator keyword, int size, Weight weight)
   }
 
   /** The library converts a long number to text or strips its zeros, which is quadratic. */
-  private static long digitReads(JsonNode value) {
-    long digits =
-        value.isBigInteger() || value.isBigDecimal() ? value.decimalValue().precision() : 0;
+  private static long conversionReads(JsonNode value) {
+    long digits = digits(value);
     return digits == 0 ? 0 : 60 + digits * (12 + digits / 30);
+  }
+
+  private static long digits(JsonNode value) {
+    return value.isBigInteger() || value.isBigDecimal() ? value.decimalValue().precision() : 0;
   }
 
   @Override
