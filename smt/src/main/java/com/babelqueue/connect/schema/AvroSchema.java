@@ -213,7 +213,7 @@ public final class AvroSchema {
   }
 
   private String defaultJson(JsonNode fallback, Schema type, String path) {
-    String json = AvroDefaults.asInBody(fallback, type).toString();
+    String json = SchemaFile.text(AvroDefaults.asInBody(fallback, type));
     try {
       reader.value(json.getBytes(UTF_8), type, path);
       return json;

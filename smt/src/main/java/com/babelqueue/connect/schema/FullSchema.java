@@ -324,7 +324,7 @@ public final class FullSchema {
     if (fallback == null || defaultValue(fallback, record.field(field).schema()) == null) {
       return omitsNull(all);
     }
-    record.parameter(when + JsonHints.DEFAULT + field, fallback.toString());
+    record.parameter(when + JsonHints.DEFAULT + field, SchemaFile.text(fallback));
     return false;
   }
 
@@ -374,7 +374,7 @@ public final class FullSchema {
       if (held) {
         type.defaultValue(value);
       } else {
-        record.parameter(JsonHints.DEFAULT + field, fallback.toString());
+        record.parameter(JsonHints.DEFAULT + field, SchemaFile.text(fallback));
       }
     }
     if (type.isOptional() && !nullable && !held) {
@@ -423,7 +423,7 @@ public final class FullSchema {
    */
   private @Nullable Object defaultValue(JsonNode fallback, Schema type) {
     try {
-      return reader.value(fallback.toString().getBytes(UTF_8), type, "");
+      return reader.value(SchemaFile.text(fallback).getBytes(UTF_8), type, "");
     } catch (IllegalArgumentException e) {
       return null;
     }

@@ -53,6 +53,11 @@ public final class SchemaFile {
     return json.isNull() ? "null" : json.asString("");
   }
 
+  /** Returns a value's JSON. {@link JsonNode#toString} refuses half of the readable depth. */
+  static String text(JsonNode json) {
+    return LENIENT.writeValueAsString(json);
+  }
+
   /** Returns the JSON, or throws if it is not an object. */
   public static JsonNode asJsonSchema(JsonNode json) {
     if (!json.isObject()) {

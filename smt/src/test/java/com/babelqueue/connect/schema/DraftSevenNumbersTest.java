@@ -27,6 +27,9 @@ class DraftSevenNumbersTest {
           {"minimum":1,"maximum":1}                          | "text"           |
           {"multipleOf":2}                                   | 9007199254740993 | multipleOf
           {"const":[1.0]}                                    | [1]              |
+          {"enum":[1,[{"a":1.50}]]}                          | [{"a":1.5}]      |
+          {"enum":[1,[{"a":1.50}]]}                          | [{"a":1}]        | enum
+          {"anyOf":[{"enum":[1,[2.0]]},{"enum":[3,[4]]}]}    | [2]              |
           {"const":1}                                        | "1"              | const
           {"uniqueItems":true}                               | [1.5,1.50]       | uniqueItems
           """)

@@ -230,6 +230,13 @@ class ParseJsonAvscTest {
         .hasMessageContaining("nested too deeply");
   }
 
+  @Test
+  void aDefaultMayBeAsDeepAsItsType() {
+    String deep = "[".repeat(511) + "]".repeat(511);
+
+    assertThat(field(lists(511) + ",'default':" + deep).parse("{}").topic()).isEqualTo("orders");
+  }
+
   private static String lists(int levels) {
     return "{'type':'array','items':".repeat(levels) + "'int'" + "}".repeat(levels);
   }

@@ -76,6 +76,16 @@ class ParseJsonLimitsTest {
     assertThat(((Struct) parsed.value()).get("a")).isEqualTo("b");
   }
 
+  @Test
+  void aDeepDefaultOfAnotherTypeIsIgnored() {
+    String deep = "[".repeat(900) + "]".repeat(900);
+    String schema = "{'properties':{'a':{'type':'string','default':" + deep + "}}}";
+
+    SourceRecord parsed = parser("full", schema, Map.of()).apply(record("{}"));
+
+    assertThat(((Struct) parsed.value()).get("a")).isNull();
+  }
+
   private static String chain(int references, int levelsEach) {
     StringBuilder schema = new StringBuilder("{'properties':{'a':{'$ref':'#/$defs/d1'}},'$defs':{");
     for (int i = 1; i < references; i++) {

@@ -66,6 +66,19 @@ class ValidatePayloadTest extends TransformContract {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"contract", "draft-07"})
+  void anEnumMayListADeepValue(String keywords) {
+    String deep = "{'a':" + "[".repeat(505) + "1" + "]".repeat(505) + "}";
+    schema("a.json", "{'$id':'urn:a','enum':[1," + deep + "]}");
+    SinkRecord listed = data("urn:a", deep);
+
+    assertThat(apply(listed, "keywords", keywords)).isSameAs(listed);
+    assertThatThrownBy(() -> apply(data("urn:a", deep.replace('1', '2')), "keywords", keywords))
+        .isInstanceOf(DataException.class)
+        .hasMessageContaining("enum");
+  }
+
+  @ParameterizedTest
   @EnumSource
   void failsNamingUrnLocationAndKeywordOnly(ValueKind kind) {
     schema("a.json", "{'$id':'urn:a','type':'object','properties':{'secret':{'type':'integer'}}}");

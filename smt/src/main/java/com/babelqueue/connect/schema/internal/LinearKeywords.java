@@ -13,15 +13,16 @@ import com.networknt.schema.keyword.KeywordValidator;
 import com.networknt.schema.keyword.RefValidator;
 import com.networknt.schema.keyword.UniqueItemsValidator;
 import com.networknt.schema.path.NodePath;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
  * Replaces the keywords whose cost in networknt's library grows much faster than the value. Their
@@ -195,26 +196,41 @@ public final class LinearKeywords {
   }
 
   /**
-   * An {@code enum} that refuses an array or object at once if no choice has its shape. The library
-   * would copy and hash the whole value, at every level of a recursive schema.
+   * An {@code enum} that gives the library only its scalar choices. The library would copy and hash
+   * a whole array or object at every level of a recursive schema, and fails on a deep choice.
    */
   private static final class ShallowEnum extends EnumValidator {
-    private static final Comparator<JsonNode> ANY_SCALAR =
-        Comparator.comparing(JsonNode::isContainer);
-
-    private final List<JsonNode> containers;
+    private final JsonNode choices;
+    private final Set<JsonNode> containers = new TreeSet<>(JsonOrder.BY_VALUE);
 
     ShallowEnum(SchemaLocation at, JsonNode json, Schema parent, SchemaContext context) {
-      super(at, json, parent, context);
-      containers = json.valueStream().filter(JsonNode::isContainer).toList();
+      super(
+          at,
+          JsonNodeFactory.instance.arrayNode().addAll(items(json, JsonNode::isValueNode)),
+          parent,
+          context);
+      choices = json;
+      containers.addAll(items(json, JsonNode::isContainer));
+    }
+
+    private static List<JsonNode> items(JsonNode json, Predicate<JsonNode> kind) {
+      return json.isArray() ? json.valueStream().filter(kind).toList() : List.of();
+    }
+
+    /** Returns all choices, which the {@link Discriminator} reads. */
+    @Override
+    public JsonNode getSchemaNode() {
+      return choices;
     }
 
     @Override
     public void validate(ExecutionContext context, JsonNode value, JsonNode root, NodePath at) {
-      boolean possible =
-          !value.isContainer()
-              || containers.stream().anyMatch(choice -> choice.equals(ANY_SCALAR, value));
-      super.validate(context, possible ? value : MissingNode.getInstance(), root, at);
+      if (!value.isContainer()) {
+        super.validate(context, value, root, at);
+      } else if (!containers.contains(value)) {
+        context.addError(
+            error().instanceLocation(at).evaluationPath(context.getEvaluationPath()).build());
+      }
     }
   }
 }
