@@ -50,10 +50,16 @@ record MeshEnvelope(@Nullable String wrapField, @Nullable String defaultNode, St
             .id(id)
             .traceId(cause != null && traceable ? hyphenated(cause) : id)
             .queue(event.subject().module())
-            .rawData(data(event))
             .lang(lang)
             .createdAt(headers.millis())
             .meta(NODE, headers.node());
+    try {
+      draft.rawData(data(event));
+    } catch (IllegalArgumentException e) {
+      // The payload is valid JSON, but the envelope and wrap.field each add a level to it.
+      throw new MeshViolation(
+          "has a payload that is nested too deeply for an envelope; use fewer levels");
+    }
     if (headers.schema() != null) {
       draft.meta(SCHEMA, headers.schema());
     }

@@ -7,6 +7,7 @@ import com.babelqueue.connect.envelope.RecordBody;
 import com.babelqueue.connect.envelope.Refusal;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.transforms.MeshSettings.Key;
+import com.babelqueue.connect.transforms.MeshSettings.Mode;
 import com.babelqueue.connect.transforms.MeshSettings.SubjectIn;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -69,38 +70,39 @@ public final class MeshEvent<R extends ConnectRecord<R>> extends RecordTransform
           received(record, body);
           yield record;
         }
-        case TO_BABELQUEUE -> envelope(record, body, received(record, body));
+        case TO_BABELQUEUE ->
+            isEnvelope(record, body) ? record : envelope(record, body, received(record, body));
         case FROM_FIXTURE -> event(record, body, MeshFixture.read(body.bytes()));
         case FROM_BABELQUEUE -> event(record, body, settings.envelopes.read(acceptable(body)));
       };
     } catch (MeshViolation violation) {
-      return hasTargetForm(record)
+      return isConvertedEvent(record)
           ? record
           : settings.refused.refuse(record, REASON, String.valueOf(violation.getMessage()));
     }
   }
 
-  /**
-   * Whether a record is already in this transform's output form, as when a sink reads it back from
-   * a retry topic.
-   */
-  private boolean hasTargetForm(R record) {
+  /** Whether a record is already an envelope, as when a sink reads it back from a retry topic. */
+  private boolean isEnvelope(R record, RecordBody body) throws MeshViolation {
+    // A record with an event id header is an event, whatever its payload looks like.
+    if (record.headers().lastWithName(MeshHeaders.EVENT_ID) != null) {
+      return false;
+    }
+    Envelope envelope = scanner.scan(body.bytes());
+    if (envelope.refusal() == Refusal.UNPAIRED_SURROGATE) {
+      throw MeshViolation.unpairedSurrogate();
+    }
+    return envelope.isAcceptable() && envelope.id() != null;
+  }
+
+  /** The same for a record that is already an event, in the modes that create events. */
+  private boolean isConvertedEvent(R record) {
+    if (settings.mode == Mode.VALIDATE || settings.mode == Mode.TO_BABELQUEUE) {
+      return false;
+    }
     try {
-      RecordBody body = body(record);
-      switch (settings.mode) {
-        case VALIDATE -> {
-          return false;
-        }
-        case TO_BABELQUEUE -> {
-          // A record with an event id header is an event, whatever its payload looks like.
-          return record.headers().lastWithName(MeshHeaders.EVENT_ID) == null
-              && acceptable(body).id() != null;
-        }
-        default -> {
-          received(record, body);
-          return true;
-        }
-      }
+      received(record, body(record));
+      return true;
     } catch (MeshViolation violation) {
       return false;
     }

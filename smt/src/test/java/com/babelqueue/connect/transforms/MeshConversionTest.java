@@ -111,7 +111,7 @@ class MeshConversionTest extends MeshEventCases {
     assertRefused(record(SUBJECT, cut, headers), "to-babelqueue", "unpaired surrogate");
     assertRefused(record("t", fixture(cut, ""), Map.of()), "from-fixture", "unpaired surrogate");
     assertRefused(cutEnvelope, "from-babelqueue", "unpaired_surrogate");
-    assertRefused(cutEnvelope, "to-babelqueue", "has no header");
+    assertRefused(cutEnvelope, "to-babelqueue", "unpaired surrogate");
     assertThat(apply(record("t", envelope, Map.of()), "from-babelqueue").value()).isEqualTo(whole);
   }
 
@@ -121,6 +121,20 @@ class MeshConversionTest extends MeshEventCases {
     headers.put(name, "canary\ud83d");
 
     assertRefused(event(), "to-babelqueue", "unpaired surrogate");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'{\"a\":', }, 511", "[, ], 510"})
+  void refusesAPayloadThatTheEnvelopeWouldMakeTooDeep(String open, String close, int levels) {
+    settings.put("wrap.field", "value");
+    String deepest = open.repeat(levels) + "1" + close.repeat(levels);
+    SourceRecord tooDeep = record(SUBJECT, open + deepest + close, headers);
+
+    assertThat((String) apply(record(SUBJECT, deepest, headers), "to-babelqueue").value())
+        .contains(deepest);
+    assertRefused(tooDeep, "to-babelqueue", "nested too deeply");
+    settings.put("behavior", "drop");
+    assertThat(apply(tooDeep, "to-babelqueue")).isNull();
   }
 
   @Test
