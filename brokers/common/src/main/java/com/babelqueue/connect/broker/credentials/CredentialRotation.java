@@ -34,12 +34,12 @@ final class CredentialRotation {
   /** Matches the authentication settings whose type is not {@code PASSWORD}. */
   private static final Pattern AUTH_KEYS =
       Pattern.compile(
-          ".*\\.(username|access\\.key\\.id|oauth2\\.client\\.id"
+          ".*\\.(username|(access\\.key|client|tenant|external)\\.id"
               + "|(truststore|keystore|certificate)\\.location)");
 
   /** Matches the authentication settings that are passed through to a client. */
   private static final Pattern CLIENT_AUTH_KEYS =
-      Pattern.compile("kafka\\.client\\.(sasl|ssl)\\..*|\\w+\\.client\\..*(?i:password)");
+      Pattern.compile("kafka\\.client\\.(sasl|ssl)\\..*|\\w+\\.client\\..*(?i:password|FilePath)");
 
   private static final Pattern ADDRESS = Pattern.compile(".*\\.(uri|connection\\.string)");
 

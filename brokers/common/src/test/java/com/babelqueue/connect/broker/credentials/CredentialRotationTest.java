@@ -87,6 +87,35 @@ class CredentialRotationTest {
     assertThat(rotation.values()).containsOnlyKeys("mq.username");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "mq.access.key.id, true",
+    "mq.oauth2.client.id, true",
+    "mq.client.id, true",
+    "mq.managed.identity.client.id, true",
+    "mq.tenant.id, true",
+    "mq.role.external.id, true",
+    "mq.role.arn, false",
+    "mq.group.id, false"
+  })
+  void takesOverTheIdsThatBelongToCredentials(String key, boolean taken) {
+    ConfigDef definition = new ConfigDef().define(key, Type.STRING, null, Importance.LOW, "");
+
+    assertThat(isTakenOver(definition, key)).isEqualTo(taken);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"mq.client.tlsKeyFilePath, true", "mq.client.proxyServiceUrl, false"})
+  void takesOverTheKeyFilesOfAClient(String key, boolean taken) {
+    assertThat(isTakenOver(new ConfigDef(), key)).isEqualTo(taken);
+  }
+
+  private static boolean isTakenOver(ConfigDef definition, String key) {
+    CredentialRotation single =
+        new CredentialRotation(definition, Map.of(key, "old"), () -> Map.of(key, "new"), () -> 0);
+    return single.reread() == 1;
+  }
+
   @Test
   void keepsCredentialsWhileAProviderFails() {
     provided.put("mq.password", "new");
