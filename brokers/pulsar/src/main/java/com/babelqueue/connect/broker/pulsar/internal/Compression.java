@@ -1,5 +1,6 @@
 package com.babelqueue.connect.broker.pulsar.internal;
 
+import java.util.Map;
 import org.apache.pulsar.client.api.CompressionType;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageId;
@@ -7,7 +8,8 @@ import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.ProducerBuilder;
 import org.apache.pulsar.client.api.interceptor.ProducerInterceptor;
 import org.apache.pulsar.client.impl.MessageImpl;
-import org.apache.pulsar.client.impl.ProducerBuilderImpl;
+import org.apache.pulsar.client.impl.conf.ConfigurationDataUtils;
+import org.apache.pulsar.client.impl.conf.ProducerConfigurationData;
 import org.apache.pulsar.common.compression.CompressionCodecProvider;
 
 /**
@@ -22,9 +24,15 @@ public final class Compression implements ProducerInterceptor {
     this.type = type;
   }
 
-  /** Applies the compression type that the builder already has, if any. */
-  public static void applyToEveryBody(ProducerBuilder<?> builder) {
-    CompressionType type = ((ProducerBuilderImpl<?>) builder).getConf().getCompressionType();
+  /** Reads the type from a producer's settings, in any spelling that {@code loadConf} accepts. */
+  public static CompressionType typeIn(Map<String, Object> settings) {
+    return ConfigurationDataUtils.loadData(
+            settings, new ProducerConfigurationData(), ProducerConfigurationData.class)
+        .getCompressionType();
+  }
+
+  /** Applies the builder's compression type to bodies of all sizes. */
+  public static void applyToEveryBody(ProducerBuilder<?> builder, CompressionType type) {
     if (type != CompressionType.NONE) {
       builder.compressionMinMsgBodySize(0).intercept(new Compression(type));
     }
