@@ -48,7 +48,7 @@ record ConnectorFile(String file, String name, Map<String, String> config) {
       throw new QuickstartException("connector file " + path + " cannot be read", e);
     }
     JsonNode settings = root.path("config").isObject() ? root.path("config") : root;
-    if (!settings.isObject()) {
+    if (!settings.isObject() || settings.valueStream().anyMatch(JsonNode::isContainer)) {
       throw new QuickstartException(file + " is not a JSON object with a connector's settings");
     }
     Map<String, String> config = new LinkedHashMap<>();

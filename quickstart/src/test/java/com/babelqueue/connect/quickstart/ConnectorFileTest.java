@@ -63,6 +63,9 @@ class ConnectorFileTest {
     Path list = file("[1]");
     assertThatThrownBy(() -> ConnectorFile.read(list))
         .hasMessage("my.json is not a JSON object with a connector's settings");
+    Path nested = file("{\"name\":\"a\",\"connector.class\":\"C\",\"topics\":[\"a\"]}");
+    assertThatThrownBy(() -> ConnectorFile.read(nested))
+        .hasMessage("my.json is not a JSON object with a connector's settings");
     Path nameless = file("{\"config\":{\"connector.class\":\"C\"}}");
     assertThatThrownBy(() -> ConnectorFile.read(nameless))
         .hasMessage("my.json needs a name and a connector.class");

@@ -565,7 +565,7 @@ abstract class PreviewContract {
       assertThat(real.get(letter.path("sample").asInt()))
           .endsWith(
               letter.has("error")
-                  ? letter.path("error").asString()
+                  ? letter.path("error").stringValue()
                   : letter.path("reason").asString()
                       + " ("
                       + letter.path("detail").asString()
