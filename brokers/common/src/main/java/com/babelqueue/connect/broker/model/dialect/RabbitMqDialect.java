@@ -164,6 +164,7 @@ public record RabbitMqDialect() implements BrokerDialect {
    * Whether a binding's key may match a routing key, of which only the text before the first
    * variable is known. A binding without a key is taken for that of a fanout exchange.
    */
+  @SuppressWarnings("JdkObsolete") // Only hitEnd() tells whether more text could complete a match.
   private static boolean mayMatch(String binding, String routingKey) {
     StringBuilder regex = new StringBuilder();
     for (String word : (binding.isEmpty() ? "#" : binding).split("\\.", -1)) {
