@@ -187,7 +187,7 @@ public final class BodySchema {
      * Expands a part of the schema. A recursive reference cannot be expanded, so its value stays
      * JSON text.
      */
-    public Map<String, Object> of(@Nullable Object part) {
+    Map<String, Object> of(@Nullable Object part) {
       checkSize(++nodes, FEWER_FIELDS);
       Map<String, Object> schema = new LinkedHashMap<>();
       if (!(part instanceof JsonNode json)) {
