@@ -19,6 +19,13 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- kafka-consumer-groups and kafka-share-groups. -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-tools</artifactId>
+      <version>${kafka.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Not on the class path: these are built first, and the worker loads their plugin jars. -->
     <dependency>
       <groupId>com.babelqueue</groupId>

@@ -1,0 +1,42 @@
+package com.babelqueue.connect.manual;
+
+import static com.babelqueue.connect.contract.Stage.LIMIT;
+
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** An application that repeats one step on its own thread, until it is stopped in good order. */
+final class Activity {
+  /** Sets the pace of the traffic; nothing depends on its length. */
+  private static final long PAUSE_MILLIS = 400;
+
+  private final CountDownLatch stopping = new CountDownLatch(1);
+  private final FutureTask<Void> result;
+
+  interface Step {
+    void run() throws Exception;
+  }
+
+  /** Starts the thread, which closes the client after its last step. */
+  Activity(AutoCloseable client, Step step) {
+    result =
+        new FutureTask<>(() -> {
+          try (client) {
+            do {
+              step.run();
+            } while (!stopping.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS));
+          }
+          return null;
+        });
+    Thread.ofPlatform().daemon().start(result);
+  }
+
+  /** Waits for the end of the current step, and throws what any step has thrown. Idempotent. */
+  void stop() throws ExecutionException, InterruptedException, TimeoutException {
+    stopping.countDown();
+    result.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+  }
+}
