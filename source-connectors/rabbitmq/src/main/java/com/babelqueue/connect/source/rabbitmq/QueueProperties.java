@@ -125,7 +125,7 @@ record QueueProperties(
         Boolean.parseBoolean(known.get(AUTO_DELETE)),
         known.get(DEAD_LETTER_EXCHANGE) != null,
         Boolean.parseBoolean(known.get(SINGLE_ACTIVE_CONSUMER)),
-        known.containsKey(SINGLE_ACTIVE_CONSUMER),
+        known.containsKey(SINGLE_ACTIVE_CONSUMER) || known.containsKey(LEADER_LOCATOR),
         typed(DeliveryLimit.ARGUMENT, known.get(DeliveryLimit.ARGUMENT)) instanceof Long limit
             ? limit
             : null,

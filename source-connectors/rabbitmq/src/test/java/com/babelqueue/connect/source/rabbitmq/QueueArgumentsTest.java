@@ -49,12 +49,14 @@ class QueueArgumentsTest extends ReceiverFixture {
   @Test
   void ofAPlainQueue() throws Exception {
     assertThat(seen(Map.of("x-single-active-consumer", false))).isEmpty();
+    assertThat(seen(Map.of("x-queue-type", "quorum"))).isEmpty();
   }
 
   private List<Argument> seen(Map<String, Object> arguments) throws Exception {
     broker.createQueue(queue, arguments);
     QueueSurvey survey = new QueueSurvey();
     new RabbitMqSourceConnector().describeQueues(config(Map.of()), survey);
+    assertThat(survey.result().unseen()).isEmpty();
     return survey.result().used().flatMap(QueueFacts::knownArguments).toList();
   }
 }
