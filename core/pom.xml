@@ -12,6 +12,10 @@
   <artifactId>babelqueue-connect-core</artifactId>
   <name>BabelQueue Connect: envelopes, settings and logging</name>
 
+  <properties>
+    <maven.compiler.release>${shipped.release}</maven.compiler.release>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.apache.kafka</groupId>
