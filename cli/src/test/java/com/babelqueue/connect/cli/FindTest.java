@@ -28,14 +28,14 @@ class FindTest {
       kafka.createTopic(topic, 1, Map.of());
     }
     try (KafkaProducer<byte[], byte[]> producer = Installation.producer(kafka, "none")) {
-      write(producer, "orders", "ORD-1", "mq_id", "a", QUEUE, "eu");
-      write(producer, "orders", "ORD-2", "pulsar.message.id", "b");
-      write(producer, "orders.sink.dlq", "ORD-2", "__connect.errors.topic", "orders");
+      write(producer, "orders", "order-1", "mq_id", "a", QUEUE, "eu");
+      write(producer, "orders", "order-2", "pulsar.message.id", "b");
+      write(producer, "orders.sink.dlq", "order-2", "__connect.errors.topic", "orders");
       for (String topic : List.of("orders.dlq", "errors", "new.dlq")) {
         write(
             producer,
             topic,
-            "ORD-3",
+            "order-3",
             "bq-error-reason",
             "missing_urn",
             "bq-error-origin",
@@ -44,7 +44,7 @@ class FindTest {
             "c");
       }
       for (int i = 0; i < 30; i++) {
-        write(producer, "orders", "ORD-3 again");
+        write(producer, "orders", "order-3 again");
       }
     }
   }
@@ -82,7 +82,7 @@ class FindTest {
         .containsPattern("orders.dlq +0:0 +\\S+ +us +missing_urn")
         .contains("babelqueue-connect dlq show orders.dlq 0:0");
 
-    JsonNode both = run("find orders --contains ORD-2 --json").exits(0).json();
+    JsonNode both = run("find orders --contains order-2 --json").exits(0).json();
     assertThat(both.findValuesAsString("topic")).containsExactly("orders", "orders.sink.dlq");
     assertThat(both.at("/matches/0/reason").isNull()).isTrue();
     assertThat(both.at("/matches/1/reason").asString()).isEqualTo("failed");
@@ -90,7 +90,7 @@ class FindTest {
 
   @Test
   void manyRecordsHideNoDeadLetter() {
-    JsonNode all = run("find orders --contains ORD-3 --dead-letter-topic errors --json").json();
+    JsonNode all = run("find orders --contains order-3 --dead-letter-topic errors --json").json();
 
     assertThat(all.path("found").asInt()).isEqualTo(32);
     assertThat(all.findValuesAsString("topic")).hasSize(22).endsWith("orders.dlq", "errors");
