@@ -107,7 +107,6 @@ nav:
       - Descriptions of queues: reference/descriptions.md
       - Metrics: reference/metrics.md
       - Dead-letter reasons: reference/dead-letter-reasons.md
-      - Rare cases: reference/rare-cases.md
       - Envelope contract: reference/contract.md
       - Compatibility: compatibility.md
       - Changelog: changelog.md
