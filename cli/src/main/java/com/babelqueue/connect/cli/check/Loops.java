@@ -1,6 +1,7 @@
 package com.babelqueue.connect.cli.check;
 
 import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.model.dialect.BrokerDialect.Reach;
 import com.babelqueue.connect.broker.model.dialect.QueueAddress;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.cli.connector.ConnectorState;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -34,6 +36,7 @@ final class Loops {
    * A path from one Kafka topic through a queue to another topic.
    *
    * @param shared whether the source takes the messages from the very queue that the sink names
+   * @param certain false if the path depends on a message, an exchange's type or an unnamed account
    */
   private record Hop(
       String from,
@@ -41,7 +44,8 @@ final class Loops {
       String queue,
       ConnectorState source,
       String to,
-      boolean shared) {
+      boolean shared,
+      boolean certain) {
     String text() {
       String exchange = sink.setting(sink.broker().exchangeKey()).replace("${topic}", from);
       return " -> %s -> %squeue %s -> %s -> topic %s"
@@ -61,6 +65,8 @@ final class Loops {
       return areOneBridge(sink, source);
     }
   }
+
+  private record Destination(QueueAddress queue, Reach reach) {}
 
   /**
    * Finds the hops.
@@ -95,8 +101,8 @@ final class Loops {
       return;
     }
     for (String topic : sink.topicsRead(topics)) {
-      for (QueueAddress destination :
-          toExchange ? boundQueues(sink, topic) : namedQueue(sink, topic)) {
+      for (Destination reached : toExchange ? boundQueues(sink, topic) : namedQueue(sink, topic)) {
+        QueueAddress destination = reached.queue();
         for (SourceQueue queue : queues) {
           ConnectorState source = queue.source();
           if (queue.receives(destination) && !source.mayRoute() && !source.mayUseAnotherCluster()) {
@@ -112,31 +118,45 @@ final class Loops {
                         destination.name(),
                         source,
                         queue.topicFor(destination),
-                        shared));
+                        shared,
+                        reached.reach() == Reach.YES && shareAccount(sink, destination, queue)));
           }
         }
       }
     }
   }
 
-  private static List<QueueAddress> namedQueue(ConnectorState sink, String topic) {
+  private static boolean shareAccount(
+      ConnectorState sink, QueueAddress destination, SourceQueue queue) {
+    String key = sink.broker().accountKey();
+    return destination.scope().equals(queue.address().scope())
+        && (!destination.scope().isEmpty()
+            || sink.setting(key).equals(queue.source().setting(key)));
+  }
+
+  private static List<Destination> namedQueue(ConnectorState sink, String topic) {
     String template = sink.setting(sink.queueKey());
     return template.isEmpty()
         ? List.of()
-        : List.of(QueueAddress.of(sink.view(), template.replace("${topic}", topic)));
+        : List.of(
+            new Destination(
+                QueueAddress.of(sink.view(), template.replace("${topic}", topic)), Reach.YES));
   }
 
   /** Returns the queues that any connector binds to the sink's exchange, for a topic's records. */
-  private List<QueueAddress> boundQueues(ConnectorState sink, String topic) {
+  private List<Destination> boundQueues(ConnectorState sink, String topic) {
     QueueAddress broker = QueueAddress.of(sink.view(), "");
-    return connectors.stream()
-        .filter(binder -> sink.broker().bindsTo(binder.view(), sink.view(), topic))
-        .flatMap(binder ->
-            binder.destinations(binder.queueKey()).stream()
-                .map(queue -> QueueAddress.of(binder.view(), queue)))
-        .filter(broker::isOnBrokerOf)
-        .distinct()
-        .toList();
+    List<Destination> bound = new ArrayList<>();
+    for (ConnectorState binder : connectors) {
+      Reach reach = sink.broker().bindsTo(binder.view(), sink.view(), topic);
+      if (reach != Reach.NO) {
+        binder.destinations(binder.queueKey()).stream()
+            .map(queue -> QueueAddress.of(binder.view(), queue))
+            .filter(broker::isOnBrokerOf)
+            .forEach(queue -> bound.add(new Destination(queue, reach)));
+      }
+    }
+    return bound;
   }
 
   private static boolean areOneBridge(ConnectorState writer, ConnectorState reader) {
@@ -156,6 +176,13 @@ final class Loops {
   }
 
   private static Finding ofLoop(ConnectorState connector, List<Hop> loop) {
+    if (!loop.stream().allMatch(Hop::certain)) {
+      return Finding.warning(
+          Keys.BRIDGE_NAME,
+          "Messages may loop, depending on their routing keys or the connectors' accounts: "
+              + textOf(loop),
+          "If no message can take this path, change nothing. Otherwise see docs/two-way-bridge.md.");
+    }
     List<ConnectorState> members =
         loop.stream().flatMap(hop -> Stream.of(hop.sink(), hop.source())).toList();
     boolean marked = members.stream().allMatch(member -> member.view().has(Keys.BRIDGE_NAME));
@@ -203,14 +230,18 @@ final class Loops {
   }
 
   private Optional<List<Hop>> through(String connector) {
+    return through(connector, Hop::certain).or(() -> through(connector, hop -> true));
+  }
+
+  private Optional<List<Hop>> through(String connector, Predicate<Hop> usable) {
     return allHops()
-        .filter(hop -> hop.isOf(connector) && !hop.endsInSkip())
-        .flatMap(hop -> loopFrom(hop).stream())
+        .filter(hop -> hop.isOf(connector) && !hop.endsInSkip() && usable.test(hop))
+        .flatMap(hop -> loopFrom(hop, usable).stream())
         .findFirst();
   }
 
   /** Returns the shortest loop that starts with this hop, and on which no connector skips. */
-  private Optional<List<Hop>> loopFrom(Hop first) {
+  private Optional<List<Hop>> loopFrom(Hop first, Predicate<Hop> usable) {
     Deque<List<Hop>> open = new ArrayDeque<>(List.of(List.of(first)));
     // Where a message can go from a topic depends on the bridge that wrote it there.
     Set<List<String>> reached = new HashSet<>();
@@ -222,7 +253,9 @@ final class Loops {
       }
       if (reached.add(List.of(last.to(), last.source().setting(Keys.BRIDGE_NAME)))) {
         for (Hop next : hops.getOrDefault(last.to(), List.of())) {
-          if (!areOneBridge(last.source(), next.sink()) && !next.endsInSkip()) {
+          if (!areOneBridge(last.source(), next.sink())
+              && !next.endsInSkip()
+              && usable.test(next)) {
             open.add(Stream.concat(way.stream(), Stream.of(next)).toList());
           }
         }

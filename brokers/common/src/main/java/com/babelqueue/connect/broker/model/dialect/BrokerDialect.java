@@ -303,12 +303,23 @@ public interface BrokerDialect {
     return List.of();
   }
 
+  /** Whether messages reach a queue, as far as the settings show. In ascending order. */
+  enum Reach {
+    NO,
+    MAYBE,
+    YES
+  }
+
   /**
-   * Whether a connector binds its queues so that they may get what a sink sends for a topic to its
-   * exchange.
+   * Whether a connector's bindings give its queues what a sink sends for a topic to its exchange.
    */
-  default boolean bindsTo(ConnectorSettings connector, ConnectorSettings sink, String topic) {
-    return false;
+  default Reach bindsTo(ConnectorSettings connector, ConnectorSettings sink, String topic) {
+    return Reach.NO;
+  }
+
+  /** Returns the key of the credentials that choose the account, where an address names none. */
+  default String accountKey() {
+    return "";
   }
 
   // Headers.

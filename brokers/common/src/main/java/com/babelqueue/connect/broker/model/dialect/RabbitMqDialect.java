@@ -141,7 +141,7 @@ public record RabbitMqDialect() implements BrokerDialect {
   }
 
   @Override
-  public boolean bindsTo(ConnectorSettings connector, ConnectorSettings sink, String topic) {
+  public Reach bindsTo(ConnectorSettings connector, ConnectorSettings sink, String topic) {
     String exchange = sink.text(exchangeKey()).replace("${topic}", topic);
     String key = sink.text(routingKey()).replace("${topic}", topic);
     String allowedKey = routingKey() + AllowedNames.SUFFIX;
@@ -149,15 +149,22 @@ public record RabbitMqDialect() implements BrokerDialect {
         key.contains("${") && sink.has(allowedKey)
             ? sink.list(allowedKey).stream().map(allowed -> allowed.replace("*", "${}")).toList()
             : List.of(key);
+    boolean keepsKey = key.equals("${header." + groupHeader() + "}");
+    Reach reach = Reach.NO;
     for (String binding : connector.list(BINDINGS_KEY)) {
       String[] parts = binding.split("=", 2);
       String pattern = parts.length == 1 ? "" : parts[1].strip();
       if (parts[0].strip().equals(exchange)
           && keys.stream().anyMatch(sent -> mayMatch(pattern, sent))) {
-        return true;
+        // Without a key, a binding takes other keys only from a fanout exchange.
+        boolean fixed = !key.contains("${") && (!pattern.isEmpty() || key.isEmpty());
+        if (fixed || keepsKey || pattern.equals("#")) {
+          return Reach.YES;
+        }
+        reach = Reach.MAYBE;
       }
     }
-    return false;
+    return reach;
   }
 
   /**

@@ -87,6 +87,11 @@ public record SqsDialect() implements BrokerDialect {
   }
 
   @Override
+  public String accountKey() {
+    return "sqs.access.key.id";
+  }
+
+  @Override
   public Optional<String> standInAddress() {
     return Optional.of("us-east-1");
   }
