@@ -362,7 +362,7 @@ public final class SourceEngine {
   }
 
   void logTotals() {
-    metrics.totals.log(name);
+    metrics.logTotals(name);
   }
 
   /** Fails the task and closes the engine, when the engine's thread ends unexpectedly. */

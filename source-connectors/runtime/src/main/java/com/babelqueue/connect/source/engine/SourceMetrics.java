@@ -205,6 +205,10 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
     return forgottenMessages;
   }
 
+  void logTotals(String task) {
+    totals.log(task);
+  }
+
   @Override
   public long getReceived() {
     return received.sum();
