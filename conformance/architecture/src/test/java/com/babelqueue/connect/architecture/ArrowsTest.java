@@ -256,6 +256,8 @@ class ArrowsTest {
                 (type, dependency) -> {
                   JavaClass target = dependency.getTargetClass().getBaseComponentType();
                   return !target.getName().startsWith("org.apache.kafka.")
+                      // SinkRecord's public API returns it.
+                      || target.getName().equals("org.apache.kafka.common.record.TimestampType")
                       || java.util.Arrays.asList(PUBLIC_KAFKA).contains(target.getPackageName());
                 }))
         .check(Modules.all().shippedClasses());
