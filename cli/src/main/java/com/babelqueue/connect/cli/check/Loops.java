@@ -196,7 +196,7 @@ final class Loops {
     return Finding.problem(
             Keys.BRIDGE_NAME,
             effect + textOf(loop),
-            "For a two-way bridge, give its source and its sink the same bridge.name; each then skips what the other wrote. Otherwise give "
+            "For a two-way bridge, give its source and its sink the same bridge.name; each then skips what the other wrote. Otherwise delete one of them, or give "
                 + connector.name()
                 + " another queue or topic.")
         // In a ring of several bridges, the marks end the loop, and no name could end it sooner.
