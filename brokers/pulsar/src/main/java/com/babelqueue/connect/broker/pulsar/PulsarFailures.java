@@ -27,7 +27,9 @@ public final class PulsarFailures {
       Pattern.compile(
           "\\((invalid_\\w+|unauthorized_client|unsupported_grant_type|access_denied)\\)$");
 
-  private static final Pattern CLOSED = Pattern.compile("Connection (already closed|reset)");
+  /** Netty's native transport gives a reset's number, and its text in the system's language. */
+  private static final Pattern CLOSED =
+      Pattern.compile("Connection (already closed|reset)|error\\(-104\\)");
 
   private final PulsarSettings settings;
   private final String topicsKey;
