@@ -24,7 +24,7 @@ class RepublishedGoldenTest {
 
   @Test
   void retryRecordOfARawBodyIsUnchanged() {
-    refuse("raw", "poison.policy", "forward");
+    refuse("raw", envelopesOnly("poison.policy", "forward"));
 
     assertUnchanged("raw retry");
   }
@@ -38,7 +38,7 @@ class RepublishedGoldenTest {
 
   @Test
   void deadLetterOfARawBodyIsUnchanged() {
-    refuse("raw");
+    refuse("raw", envelopesOnly());
 
     assertUnchanged("raw dead letter");
   }

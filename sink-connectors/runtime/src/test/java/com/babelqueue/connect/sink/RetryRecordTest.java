@@ -8,6 +8,7 @@ import static com.babelqueue.connect.sink.Refusals.settings;
 import static com.babelqueue.connect.sink.Refusals.utf8;
 import static com.babelqueue.connect.sink.ScriptedKafka.headers;
 import static com.babelqueue.connect.sink.ScriptedKafka.text;
+import static com.babelqueue.connect.sink.TestSinkConfig.envelopesOnly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.babelqueue.connect.broker.kafka.CarriedRecord;
@@ -93,7 +94,7 @@ class RetryRecordTest {
     SinkRecord record =
         Records.keyed(ORDERS_0, 0, null, raw, "bq-attempts", utf8("1"), "x", utf8("y"));
 
-    refuse(kafka, record, settings("poison.policy", "forward"));
+    refuse(kafka, record, settings(envelopesOnly("poison.policy", "forward")));
 
     assertThat(kafka.only().topic()).isEqualTo("orders.retry.2");
     assertThat(kafka.only().value()).isEqualTo(raw);
