@@ -172,7 +172,7 @@ class CommonTasksIT {
 
     rabbit.send("orders", List.of("ORD-1041", "ORD-1042"));
     site.records("orders.dlq", 2);
-    assertThat(run("--contains")).contains("orders.dlq: 1 dead letter");
+    assertThat(run("--contains")).contains("Found 1 message in orders.dlq");
 
     run("/stop");
     site.worker.rest().awaitState("orders-from-rabbitmq", "STOPPED", 0, LIMIT);
