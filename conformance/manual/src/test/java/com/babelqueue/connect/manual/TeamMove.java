@@ -84,6 +84,7 @@ final class TeamMove {
   private final String shipping;
   private final List<Activity> newWorkers = new ArrayList<>();
 
+  @SuppressWarnings("EnumOrdinal") // The number only keeps the names of the cases apart.
   TeamMove(Servers servers, TestBroker broker, Way way, Path folder) {
     this.servers = servers;
     this.broker = broker;
