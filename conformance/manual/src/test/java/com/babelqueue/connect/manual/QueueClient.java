@@ -71,7 +71,11 @@ interface QueueClient extends AutoCloseable {
     @Override
     public List<String> take() throws IOException {
       List<String> jobs = new ArrayList<>();
-      while (jobs.size() < BATCH && channel.basicGet(queue, true) instanceof GetResponse next) {
+      while (jobs.size() < BATCH) {
+        GetResponse next = channel.basicGet(queue, true);
+        if (next == null) {
+          break;
+        }
         jobs.add(new String(next.getBody(), UTF_8));
       }
       return jobs;
