@@ -91,7 +91,7 @@ class TransformExamplesIT {
 
   @Test
   void theGuidesSinkWritesTheLineThatItShows() throws IOException {
-    PageExample page = PageExample.read("docs/transforms.md");
+    PageExample page = PageExample.read("docs/envelopes.md");
     Path file = directory.resolve("orders.txt");
     Map<String, String> config = page.connector("orders-to-file");
     config.putAll(Map.of("topics", "guide", "file", file.toString()));
