@@ -43,24 +43,35 @@ validation:
 
 nav:
   - Overview: index.md
-  - Common tasks: tasks.md
-  - Get started:
+  - 1. Set up a worker:
       - Tutorial: tutorial.md
-      - Quickstart: quickstart.md
-      - Concepts: concepts.md
-      - Install: install.md
-      - Move a team to Kafka, and back: move-team.md
-      - Switch from another connector: migration.md
-      - Support matrix: support.md
-      - Limitations: limitations.md
-      - Comparison: comparison.md
-  - Brokers:
+      - Install on your own workers: install.md
+  - 2. Connect your broker:
       - Amazon SQS: brokers/sqs.md
       - RabbitMQ: brokers/rabbitmq.md
       - Azure Service Bus: brokers/servicebus.md
       - Apache Pulsar: brokers/pulsar.md
       - Redis: brokers/redis.md
       - ActiveMQ Artemis: brokers/artemis.md
+  - 3. Go to production: production.md
+  - Everyday use:
+      - Concepts: concepts.md
+      - Common tasks: tasks.md
+      - Messages: messages.md
+      - Delivery guarantees: delivery.md
+      - Retries and dead letters: dead-letters.md
+      - Troubleshooting: troubleshooting.md
+  - Evaluate:
+      - Quickstart: quickstart.md
+      - Comparison: comparison.md
+      - Support matrix: support.md
+      - Limitations: limitations.md
+      - Benchmark results: benchmarks/results.md
+      - Benchmark method: benchmarks/method.md
+  - Migrate:
+      - Move a team to Kafka, and back: move-team.md
+      - A two-way bridge: two-way-bridge.md
+      - Switch from another connector: migration.md
   - Managed services:
       - Amazon MQ for RabbitMQ, CloudAMQP: managed/rabbitmq.md
       - Amazon MQ for ActiveMQ: managed/activemq.md
@@ -69,14 +80,10 @@ nav:
       - Amazon MSK and Confluent Cloud: managed/connect.md
       - Event Hubs and Redpanda: kafka-services.md
   - Guides:
-      - Messages: messages.md
-      - Round trips: round-trips.md
-      - A two-way bridge: two-way-bridge.md
-      - Changing headers: headers.md
-      - Wildcards, routing and filters: routing.md
-      - Delivery guarantees: delivery.md
       - Exactly-once: exactly-once.md
-      - Retries and dead letters: dead-letters.md
+      - Wildcards, routing and filters: routing.md
+      - Changing headers: headers.md
+      - Round trips: round-trips.md
       - Transforms: transforms.md
       - Avro and schema registries: avro.md
       - Schemas for ParseJson: parse-json.md
@@ -84,19 +91,15 @@ nav:
       - From a database to a queue: databases.md
       - Frameworks: frameworks.md
   - Operations:
-      - Going to production: production.md
       - Command line: command-line.md
       - Preview a connector: preview.md
       - Running a cluster: operations.md
       - Move to another Kafka cluster: move-cluster.md
       - Monitoring: monitoring.md
       - Tuning: tuning.md
-      - Troubleshooting: troubleshooting.md
       - Permissions: permissions.md
       - Security: security.md
       - A secured set-up: secured-setup.md
-      - Benchmark results: benchmarks/results.md
-      - Benchmark method: benchmarks/method.md
   - Reference:
       - Source settings: reference/source.md
       - Sink settings: reference/sink.md
@@ -107,10 +110,14 @@ nav:
       - Descriptions of queues: reference/descriptions.md
       - Metrics: reference/metrics.md
       - Dead-letter reasons: reference/dead-letter-reasons.md
-      - Envelope contract: reference/contract.md
       - Compatibility: compatibility.md
       - Changelog: changelog.md
-  - Development:
+  - For BabelQueue envelopes:
+      - BabelQueue envelopes: envelopes.md
+      - Envelopes on each broker: envelopes-on-brokers.md
+      - Retries and deduplication of envelopes: envelope-delivery.md
+      - Envelope contract: reference/contract.md
+  - For contributors:
       - Contributing: development/contributing.md
       - Architecture: development/architecture.md
       - Promises and facts: development/promises.md
