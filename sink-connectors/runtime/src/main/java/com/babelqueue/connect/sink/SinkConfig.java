@@ -418,6 +418,14 @@ public abstract class SinkConfig extends BridgeConfig {
     return delivery() != Delivery.AT_LEAST_ONCE && !deduplicatesById();
   }
 
+  /**
+   * Returns what a source will read from a message, which a bridge's mark must describe. Override
+   * it if the sender changes the body, or moves headers into it.
+   */
+  public StoredContent storedContent(OutboundMessage message) {
+    return new StoredContent(message.body(), message.headers());
+  }
+
   public final NullValues nullValues() {
     return NULL_VALUES.of(this);
   }

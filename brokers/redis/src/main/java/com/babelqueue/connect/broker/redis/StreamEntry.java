@@ -2,6 +2,7 @@ package com.babelqueue.connect.broker.redis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.babelqueue.connect.broker.message.BridgeMark;
 import com.babelqueue.connect.broker.message.HexText;
 import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.redis.internal.SkippedValue;
@@ -81,16 +82,16 @@ public record StreamEntry(String id, List<byte[]> fields) {
   private static List<NativeHeader> escaped(String bodyField, List<NativeHeader> headers) {
     List<NativeHeader> escaped = new ArrayList<>(headers);
     escaped.replaceAll(header ->
-        isBodyName(header.name(), bodyField)
+        hasName(header.name(), bodyField)
             ? new NativeHeader(ESCAPE + header.name(), header.value())
             : header);
     return escaped;
   }
 
-  /** Whether a name is the body field's name with zero or more {@link #ESCAPE} prefixes. */
-  private static boolean isBodyName(String name, String bodyField) {
-    int escapes = name.length() - bodyField.length();
-    return name.endsWith(bodyField)
+  /** Whether a name is the plain name with zero or more {@link #ESCAPE} prefixes. */
+  private static boolean hasName(String name, String plain) {
+    int escapes = name.length() - plain.length();
+    return name.endsWith(plain)
         && name.substring(0, escapes).equals(ESCAPE.repeat(escapes / ESCAPE.length()));
   }
 
@@ -135,7 +136,7 @@ public record StreamEntry(String id, List<byte[]> fields) {
   public List<NativeHeader> headers(String bodyField) {
     List<NativeHeader> headers = otherFields(bodyField);
     headers.replaceAll(header ->
-        !header.name().equals(bodyField) && isBodyName(header.name(), bodyField)
+        !header.name().equals(bodyField) && hasName(header.name(), bodyField)
             ? new NativeHeader(header.name().substring(ESCAPE.length()), header.value())
             : header);
     return headers;
@@ -156,6 +157,39 @@ public record StreamEntry(String id, List<byte[]> fields) {
       }
     }
     return headers;
+  }
+
+  /**
+   * Returns the {@link BridgeMark} that a sink added to the fields, as a list of at most one
+   * header.
+   */
+  public List<NativeHeader> mark() {
+    int at = markAt();
+    return at < 0
+        ? List.of()
+        : List.of(new NativeHeader(BridgeMark.HEADER, new String(fields.get(at + 1), UTF_8)));
+  }
+
+  /** Returns the entry without the field of its {@link #mark}. */
+  public StreamEntry withoutMark() {
+    int at = markAt();
+    if (at < 0) {
+      return this;
+    }
+    List<byte[]> others = new ArrayList<>(fields);
+    others.subList(at, at + 2).clear();
+    return new StreamEntry(id, others);
+  }
+
+  /** Searches from the end, since a sink writes headers after the members of the body. */
+  private int markAt() {
+    for (int i = fields.size() - 2; i > 0; i -= 2) {
+      if (hasName(new String(fields.get(i), UTF_8), BridgeMark.HEADER)
+          && BridgeMark.parse(fields.get(i + 1)) != null) {
+        return i;
+      }
+    }
+    return -1;
   }
 
   private int bodyAt(String bodyField) {

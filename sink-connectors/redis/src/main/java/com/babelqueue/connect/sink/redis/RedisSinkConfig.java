@@ -1,18 +1,23 @@
 package com.babelqueue.connect.sink.redis;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.kafka.common.config.ConfigDef.NO_DEFAULT_VALUE;
 
 import com.babelqueue.connect.broker.definition.ConfigSection;
 import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.message.NativeFields;
+import com.babelqueue.connect.broker.redis.EntryFields;
 import com.babelqueue.connect.broker.redis.HashSlots;
 import com.babelqueue.connect.broker.redis.LaravelQueue;
 import com.babelqueue.connect.broker.redis.RedisBinding;
 import com.babelqueue.connect.broker.redis.RedisQueueType;
 import com.babelqueue.connect.broker.redis.RedisSettings;
+import com.babelqueue.connect.broker.redis.StreamEntry;
 import com.babelqueue.connect.config.NameTemplate;
 import com.babelqueue.connect.config.Setting;
+import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.SinkConfig;
+import com.babelqueue.connect.sink.StoredContent;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigDef;
@@ -142,6 +147,18 @@ public final class RedisSinkConfig extends SinkConfig {
   @Override
   public NativeFields nativeFields() {
     return writesStreams() ? RedisBinding.STREAM_FIELDS : RedisBinding.LIST_FIELDS;
+  }
+
+  @Override
+  public StoredContent storedContent(OutboundMessage message) {
+    if (!writesStreams() || message.header(EntryFields.HEADER) == null) {
+      return super.storedContent(message);
+    }
+    StreamEntry entry = new StreamEntry("", StreamPush.fields(message, bodyField()));
+    byte[] body = entry.body(bodyField());
+    return body == null
+        ? new StoredContent(EntryFields.of(entry).json().getBytes(UTF_8), List.of())
+        : new StoredContent(body, entry.headers(bodyField()));
   }
 
   RedisSettings redis() {

@@ -12,6 +12,7 @@ import com.babelqueue.connect.envelope.HeaderText;
 import com.babelqueue.connect.envelope.PlainData;
 import com.babelqueue.connect.sink.OutboundMessage;
 import com.babelqueue.connect.sink.SinkConfig;
+import com.babelqueue.connect.sink.StoredContent;
 import com.babelqueue.connect.sink.errors.WorkerRecords;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,12 +29,14 @@ import org.jspecify.annotations.Nullable;
 final class SinkMarks {
   private static final int CACHED_NAMES = 10_000;
 
+  private final SinkConfig config;
   private final String bridge;
   private final ConnectorSettings settings;
   private final boolean toExchange;
   private final Map<String, String> shortNames = BoundedMap.byUse(CACHED_NAMES);
 
   SinkMarks(SinkConfig config) {
+    this.config = config;
     this.bridge = config.bridgeName();
     this.settings = ConnectorSettings.of(config);
     this.toExchange = settings.has(settings.broker().exchangeKey());
@@ -89,18 +92,23 @@ final class SinkMarks {
     if (bridge.isEmpty()) {
       return message;
     }
+    List<NativeHeader> headers = new ArrayList<>(message.headers());
+    if (headers.removeIf(header -> header.name().equals(BridgeMark.HEADER))) {
+      // The new mark replaces this one, which therefore is no part of the stored content.
+      message = builder.headers(headers).build();
+    }
+    StoredContent stored = config.storedContent(message);
     Object type = message.properties().get(MessageProperty.TYPE);
     Fingerprint written =
         Fingerprint.ofMessage(
             toExchange
                 ? List.of(message.destination(), Objects.requireNonNullElse(route, ""))
                 : List.of(shortNames.computeIfAbsent(message.destination(), this::shortName)),
-            NativeHeader.valueOf(message.headers(), ContractHeaders.REPLAY_BYPASS) != null,
-            message.body(),
+            NativeHeader.valueOf(stored.headers(), ContractHeaders.REPLAY_BYPASS) != null,
+            stored.body(),
             message.properties().get(MessageProperty.ID),
             // An envelope's sender takes the type from the body.
             type == null && message.isRaw() ? "" : type);
-    List<NativeHeader> headers = new ArrayList<>(message.headers());
     HeaderOverrides.put(
         headers, BridgeMark.HEADER, BridgeMark.after(crossedBy(record), bridge, written).text());
     return builder.headers(headers).build();

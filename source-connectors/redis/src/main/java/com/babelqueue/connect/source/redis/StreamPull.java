@@ -506,11 +506,17 @@ final class StreamPull {
         .overhead(entry.size() - (body == null ? 0 : body.length))
         .metadata(List.of(new NativeHeader("redis.stream.id", entry.id())))
         .headers(entry.headers(config.bodyField()));
-    if (body == null && config.messageFormat() == MessageFormat.BABELQUEUE) {
+    if (body != null) {
+      return;
+    }
+    List<NativeHeader> headers = new ArrayList<>(entry.mark());
+    // A mark can be recognized only with the body for which the sink wrote it.
+    if (headers.isEmpty() && config.messageFormat() == MessageFormat.BABELQUEUE) {
       reading.payloadInHeaders();
-    } else if (body == null) {
-      EntryFields fields = EntryFields.of(entry);
-      reading.body(fields.json().getBytes(UTF_8)).headers(List.of(fields.layout()));
+    } else {
+      EntryFields fields = EntryFields.of(entry.withoutMark());
+      headers.add(fields.layout());
+      reading.body(fields.json().getBytes(UTF_8)).headers(headers);
     }
   }
 
