@@ -21,7 +21,9 @@ record PulsarDepthCheck(
           .load(new PulsarTopic(topic), subscription)
           .ifPresent(load -> {
             depths.put(topic, load.backlog());
-            consumers.put(topic, load.consumers());
+            if (load.consumers() != null) {
+              consumers.put(topic, load.consumers());
+            }
           });
     }
     return depths;
