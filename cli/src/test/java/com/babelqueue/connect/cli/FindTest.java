@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 /** {@code find} on a topic and its dead-letter topics. */
 @SystemTest
 class FindTest {
-  private static final String QUEUE = "babelqueue.source.queue";
+  private static final String QUEUE = "mq_source_queue";
 
   private static KafkaServer kafka;
 
@@ -107,6 +107,22 @@ class FindTest {
     assertThat(run("find ordrs --id a").failure(1)).contains("no topic ordrs", "mean orders");
     assertThat(run("find orders --id a --dead-letter-topic lost").failure(1))
         .contains("no topic lost");
+  }
+
+  @Test
+  void showsThatADeadLetterWasRedriven() {
+    kafka.createTopic("jobs", 1, Map.of());
+    kafka.createTopic("jobs.dlq", 1, Map.of());
+    try (KafkaProducer<byte[], byte[]> producer = Installation.producer(kafka, "none")) {
+      write(producer, "jobs.dlq", "job-1", "bq-error-reason", "missing_urn", QUEUE, "eu");
+    }
+    assertThat(run("find jobs --contains job-1").exits(0).out()).doesNotContain("redriven");
+
+    run("dlq redrive jobs.dlq --yes").exits(0);
+
+    assertThat(run("find jobs --contains job-1").exits(0).out())
+        .containsPattern("jobs +0:0 +\\S+ +eu +-")
+        .contains("missing_urn (redriven)");
   }
 
   @Test

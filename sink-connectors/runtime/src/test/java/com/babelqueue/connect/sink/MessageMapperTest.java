@@ -287,7 +287,7 @@ class MessageMapperTest {
         "servicebus.delivery.count",
         "sqs.sent.timestamp",
         "sns.topic.arn",
-        "babelqueue.source.queue",
+        "mq_source_queue",
         "rabbitmq.exchange",
         "rabbitmq.routing.key",
         "rabbitmq.redelivered",

@@ -5,8 +5,6 @@ import com.babelqueue.connect.broker.model.dialect.Dialects;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,13 +15,12 @@ import org.jspecify.annotations.Nullable;
 public final class MetadataHeaders {
   /**
    * The header that names a message's queue. It is no part of a delivery's metadata, which enters
-   * the digests in stored offsets.
+   * the digests in stored offsets. Its name is reserved, so it is not among the {@link #NAMES} that
+   * a producer may use too.
    */
-  public static final String QUEUE = "babelqueue.source.queue";
+  public static final String QUEUE = MessageProperty.HEADER_PREFIX + "source_queue";
 
-  public static final Set<String> NAMES =
-      Stream.concat(Dialects.union(BrokerDialect::metadataHeaders).stream(), Stream.of(QUEUE))
-          .collect(Collectors.toUnmodifiableSet());
+  public static final Set<String> NAMES = Dialects.union(BrokerDialect::metadataHeaders);
 
   /** The metadata with a broker-assigned message id that is not available as a message property. */
   public static final List<String> IDS = Dialects.each(BrokerDialect::idHeader);

@@ -23,7 +23,7 @@ class FilterRulesTest {
       textBlock =
           """
           p.content=${header.rabbitmq.user.id} | headers.metadata
-          p.content=${header.babelqueue.source.queue} headers.metadata=true | headers.queue
+          p.content=${header.mq_source_queue} headers.metadata=true | headers.queue
           p.content=${header.rabbitmq.user.id} p.missing=fail | headers.metadata
           p.content=${header.rabbitmq.user.id} p.missing=match p.invert=false | headers.metadata
           p.content=${body.a}/${header.rabbitmq.user.id} p.values=* | headers.metadata
@@ -102,7 +102,7 @@ class FilterRulesTest {
         "p.content=${header.rabbitmq.routing.key}",
         "p.content=${header.sns.topic.arn} connector.class=SqsSource",
         "p.content=${header.rabbitmq.routing.key} headers.metadata=true headers.include=tenant",
-        "p.content=${header.babelqueue.source.queue} headers.queue=true headers.include=tenant",
+        "p.content=${header.mq_source_queue} headers.queue=true headers.include=tenant",
         "p.content=${header.rabbitmq.routing.key} headers.metadata=${env:METADATA}",
         "p.content=${header.rabbitmq.routing.key} connector.class=SqsSource",
         "p.content=${header.rabbitmq.routing.key} connector.class=RabbitMqSink",

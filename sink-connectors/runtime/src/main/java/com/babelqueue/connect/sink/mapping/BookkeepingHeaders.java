@@ -23,7 +23,8 @@ final class BookkeepingHeaders {
    * Returns the bookkeeping header names, except those that {@code headers.include} lists in full.
    */
   static Set<String> except(List<String> wanted) {
-    return Stream.concat(MetadataHeaders.NAMES.stream(), DELIVERY.stream())
+    return Stream.of(MetadataHeaders.NAMES, Set.of(MetadataHeaders.QUEUE), DELIVERY)
+        .flatMap(Set::stream)
         .filter(name -> !wanted.contains(name))
         .collect(Collectors.toUnmodifiableSet());
   }

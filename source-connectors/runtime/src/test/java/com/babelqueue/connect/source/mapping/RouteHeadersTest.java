@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Records and dead letters say by which exchange or SNS topic their message came. */
 class RouteHeadersTest {
@@ -58,8 +59,22 @@ class RouteHeadersTest {
   void namesTheQueueOnlyOnRequest(String body) {
     assertThat(queueHeaders(body, "headers.metadata", "true")).isEmpty();
     assertThat(queueHeaders(body, "headers.queue", "true", "headers.include", "tenant"))
-        .containsExactly("babelqueue.source.queue=q");
-    assertThat(queueHeaders(body, "headers.queue", "true", "headers.exclude", "*.queue")).isEmpty();
+        .containsExactly("mq_source_queue=q");
+    assertThat(queueHeaders(body, "headers.queue", "true", "headers.exclude", "*_queue")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"babelqueue.source.queue", "mq_source_queue"})
+  void aProducersHeaderThatNamesAQueueIsCopiedLikeAnyOther(String name) {
+    Delivery delivery =
+        RecordMapperTest.delivery("{}").headers(List.of(new NativeHeader(name, "mine"))).build();
+
+    assertThat(
+            RecordMapperTest.headers(
+                RecordMapperTest.produced(
+                    RecordMapperTest.map(delivery, "message.format", "auto"))))
+        .contains(name + "=mine")
+        .noneMatch(header -> header.startsWith("mq_types"));
   }
 
   private static List<String> queueHeaders(String body, String... settings) {
@@ -67,7 +82,7 @@ class RouteHeadersTest {
     return RecordMapperTest.headers(
             RecordMapperTest.produced(RecordMapperTest.map(delivery, settings)))
         .stream()
-        .filter(header -> header.startsWith("babelqueue."))
+        .filter(header -> header.startsWith("mq_source_queue"))
         .toList();
   }
 
