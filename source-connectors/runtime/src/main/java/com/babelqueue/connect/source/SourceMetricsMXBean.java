@@ -116,7 +116,7 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
   Map<String, Long> getQueueDepth();
 
   /**
-   * Deliveries received, by queue. The next five tables count their outcomes, and the rest are in
+   * Deliveries received, by queue. The next six tables count their outcomes, and the rest are in
    * flight. Queues beyond a task's first 100 share the row {@code (others)}.
    */
   Map<String, Long> getQueueReceived();
@@ -132,8 +132,16 @@ public interface SourceMetricsMXBean extends TaskStateMXBean {
    */
   Map<String, Long> getQueueDropped();
 
-  /** Deliveries that were skipped because Kafka had their message already, by queue. */
+  /**
+   * Deliveries that were skipped because their message was written or filtered before, by queue.
+   */
   Map<String, Long> getQueueRepeated();
+
+  /**
+   * Deliveries that were skipped because a sink with the same {@code bridge.name} wrote them, by
+   * queue.
+   */
+  Map<String, Long> getQueueEchoes();
 
   /** Deliveries without a record that were left with the broker, to come again, by queue. */
   Map<String, Long> getQueueReturned();

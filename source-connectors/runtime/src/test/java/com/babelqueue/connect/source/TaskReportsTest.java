@@ -122,7 +122,7 @@ class TaskReportsTest {
           .singleElement()
           .asString()
           .contains(
-              "bridge-0 for queue q: 3 received, 1 written, 0 dead-lettered, 0 dropped, 0 repeated, 2 returned");
+              "bridge-0 for queue q: 3 received, 1 written, 0 dead-lettered, 0 dropped, 0 repeated, 0 echoes, 2 returned");
     }
   }
 

@@ -3,6 +3,7 @@ package com.babelqueue.connect.source.engine;
 import com.babelqueue.connect.broker.metrics.UndeliveredRun.Outcome;
 import com.babelqueue.connect.source.SourceConfig.DroppedRecords;
 import com.babelqueue.connect.source.engine.Hold.Reason;
+import com.babelqueue.connect.source.engine.QueueTotals.Count;
 import com.babelqueue.connect.source.mapping.Poison;
 import com.babelqueue.connect.source.mapping.RecordMapper;
 import com.babelqueue.connect.source.watch.Fate;
@@ -140,6 +141,10 @@ final class ConnectReports {
             "Task {} acknowledges {}, whose record was dropped: a transform either filtered it or failed. Enable the worker's JMX reporter, so that failures are recognized and their messages kept",
             log.task(),
             message);
+      }
+      if (message.isRemembered()) {
+        // The drop is final even if the acknowledgement fails, since a redelivery is skipped.
+        message.count(Count.DROPPED);
       }
       settlements.acknowledge(message);
     } else if (settlements.isCurrent(message)) {

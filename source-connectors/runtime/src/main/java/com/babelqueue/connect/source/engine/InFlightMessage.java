@@ -194,7 +194,12 @@ final class InFlightMessage extends WatchedMessage {
 
   void closed() {
     moveTo(State.CLOSED);
-    if (!awaitsReport) {
+    countIfReturned();
+  }
+
+  /** Counts a closed message as returned, unless Connect's report may yet give it an outcome. */
+  void countIfReturned() {
+    if (state == State.CLOSED && !awaitsReport) {
       count(Count.RETURNED);
     }
   }
@@ -220,9 +225,7 @@ final class InFlightMessage extends WatchedMessage {
   /** Notes that no report follows, which a closed message's outcome had to wait for. */
   void endWrite() {
     awaitsReport = false;
-    if (state == State.CLOSED) {
-      count(Count.RETURNED);
-    }
+    countIfReturned();
   }
 
   /**
@@ -314,7 +317,7 @@ final class InFlightMessage extends WatchedMessage {
     if (inKafka) {
       countWritten();
     }
-    endWrite();
+    awaitsReport = false;
     return true;
   }
 

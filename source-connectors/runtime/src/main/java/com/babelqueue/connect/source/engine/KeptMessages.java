@@ -4,6 +4,7 @@ import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.logging.EscapingLogger;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.engine.MessageHistory.Failure;
+import com.babelqueue.connect.source.engine.QueueTotals.Count;
 import com.babelqueue.connect.source.mapping.RecordMapper;
 import com.babelqueue.connect.source.mapping.RecordMappingResult;
 import java.util.ArrayDeque;
@@ -119,6 +120,8 @@ final class KeptMessages {
       history.writtenFromMemory(message.delivery());
       next();
     } else if (!message.savedFromDrop && !message.isRefused()) {
+      message.countIn(metrics.totals);
+      message.count(Count.DROPPED);
       metrics.dropped.increment();
       next();
     }

@@ -4,6 +4,7 @@ import com.babelqueue.connect.logging.ConnectErrors;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.SourceConfig.DroppedRecords;
 import com.babelqueue.connect.source.engine.Hold.Reason;
+import com.babelqueue.connect.source.engine.QueueTotals.Count;
 import com.babelqueue.connect.source.mapping.Poison;
 import com.babelqueue.connect.source.mapping.RecordMapper;
 import com.babelqueue.connect.source.mapping.RecordMappingResult;
@@ -70,6 +71,7 @@ final class MessageMapping {
     if (!mapper.isEcho(message.delivery())) {
       return false;
     }
+    message.count(Count.ECHOES);
     metrics.echoesSkipped.increment();
     settlements.accept(message);
     return true;

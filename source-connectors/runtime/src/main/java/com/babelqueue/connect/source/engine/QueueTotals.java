@@ -27,6 +27,7 @@ final class QueueTotals {
     DEAD_LETTERED,
     DROPPED,
     REPEATED,
+    ECHOES,
     RETURNED
   }
 
@@ -78,8 +79,9 @@ final class QueueTotals {
           long deadLettered = counts.get(Count.DEAD_LETTERED);
           long dropped = counts.get(Count.DROPPED);
           long repeated = counts.get(Count.REPEATED);
+          long echoes = counts.get(Count.ECHOES);
           LOG.info(
-              "Totals of task {} for queue {}: {} received, {} written, {} dead-lettered, {} dropped, {} repeated, {} returned",
+              "Totals of task {} for queue {}: {} received, {} written, {} dead-lettered, {} dropped, {} repeated, {} echoes, {} returned",
               task,
               queue,
               received,
@@ -87,7 +89,8 @@ final class QueueTotals {
               deadLettered,
               dropped,
               repeated,
-              received - written - deadLettered - dropped - repeated);
+              echoes,
+              received - written - deadLettered - dropped - repeated - echoes);
         });
   }
 }

@@ -398,6 +398,7 @@ public final class RecordHandoff {
     if (message.reported(inKafka) && unreported.remove(message)) {
       done.accept(message);
     }
+    message.countIfReturned();
   }
 
   private List<InFlightMessage> unreportedUpTo(long count) {

@@ -389,6 +389,11 @@ public final class SourceMetrics extends TaskState implements SourceMetricsMXBea
   }
 
   @Override
+  public Map<String, Long> getQueueEchoes() {
+    return totals.snapshot(Count.ECHOES);
+  }
+
+  @Override
   public Map<String, Long> getQueueReturned() {
     return totals.snapshot(Count.RETURNED);
   }

@@ -36,6 +36,11 @@ public abstract class TrackedDelivery {
     return equalsNamedMessage;
   }
 
+  /** Whether exactly-once remembers the message, in order to skip its redelivery. */
+  public final boolean isRemembered() {
+    return recorded != null;
+  }
+
   /** Whether the message comes from an earlier run of the task, so that no offset may name it. */
   public boolean isFromMemory() {
     return false;

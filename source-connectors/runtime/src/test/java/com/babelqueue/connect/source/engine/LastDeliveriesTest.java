@@ -139,6 +139,36 @@ class LastDeliveriesTest {
     assertThat(walk.metrics.getDeadLettered()).isZero();
   }
 
+  @Test
+  void countsAKeptMessageThatIsFilteredAsDropped() throws Exception {
+    restartWithAKeptMessage();
+
+    walk.drop(walk.poll());
+    walk.settleDue();
+
+    assertThat(walk.metrics.getQueueReceived()).containsEntry("q", 1L);
+    assertThat(walk.metrics.getQueueDropped()).containsEntry("q", 1L);
+  }
+
+  @Test
+  void countsTheRedeliveryOfAKeptMessageAsRepeated() throws Exception {
+    restartWithAKeptMessage();
+    walk.acknowledge(walk.poll());
+
+    send(TestEnvelopes.numbered(0), 22, 20, 21);
+
+    assertThat(writeAll()).isEmpty();
+    assertThat(walk.metrics.getQueueWritten()).containsEntry("q", 1L);
+    assertThat(walk.metrics.getQueueRepeated()).containsEntry("q", 1L);
+  }
+
+  private void restartWithAKeptMessage() throws InterruptedException {
+    send(21);
+    walk.poll();
+    walk.engine.close();
+    walk = EngineWalk.over("name", name);
+  }
+
   /** Sends messages with these delivery counts, as a default quorum queue does. */
   private void send(int... deliveries) {
     for (int count : deliveries) {

@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which outcome a delivery counts as. {@link EngineWalk#walk} checks that none is left out. */
 class QueueTotalsTest {
@@ -104,6 +106,30 @@ class QueueTotalsTest {
     walk.settleDue();
 
     assertThat(counts(walk, "q")).isEqualTo(Map.of("received", 4L, "written", 2L, "repeated", 2L));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void exactlyOnceCountsAFilteredMessageAsDroppedThoughItComesAgain(boolean filteredFirst)
+      throws Exception {
+    EngineWalk walk = new EngineWalk(ticker, broker, new TransactionsOfConnect());
+    broker.sendMany(1);
+    List<SourceRecord> lost = walk.poll();
+    if (filteredFirst) {
+      broker.loseSession();
+      walk.drop(lost);
+      walk.settleDue();
+      ticker.advance(Duration.ofSeconds(1));
+    } else {
+      reconnect(walk);
+    }
+    assertThat(walk.poll()).isEmpty();
+    if (!filteredFirst) {
+      walk.drop(lost);
+    }
+    walk.settleDue();
+
+    assertThat(counts(walk, "q")).isEqualTo(Map.of("received", 2L, "dropped", 1L, "repeated", 1L));
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.babelqueue.connect.broker.message.BridgeMark;
 import com.babelqueue.connect.broker.message.Fingerprint;
 import com.babelqueue.connect.broker.message.NativeHeader;
+import com.babelqueue.connect.harness.LogCapture;
 import com.babelqueue.connect.source.ScriptedBroker;
 import com.babelqueue.connect.source.TestEnvelopes;
 import com.babelqueue.connect.source.TestTicker;
@@ -44,6 +45,24 @@ class SourceEchoTest {
     assertThat(EngineWalk.bodies(records)).containsExactly(FIRST);
     assertThat(walk.broker.settled).containsExactly(ECHO);
     assertThat(walk.metrics.getEchoesSkipped()).isEqualTo(1);
+    assertThat(walk.metrics.getQueueEchoes()).containsEntry("q", 1L);
+    assertThat(walk.metrics.getQueueDropped()).containsEntry("q", 0L);
+  }
+
+  @Test
+  void theTotalsCountAnEchoAsNothingElse() throws Exception {
+    EngineWalk walk = EngineWalk.over("bridge.name", "move");
+    walk.broker.send(ECHO, MARK);
+    walk.poll();
+
+    try (LogCapture log = LogCapture.of("Totals of task")) {
+      walk.engine.logTotals();
+
+      assertThat(log.lines())
+          .singleElement()
+          .asString()
+          .contains("0 dropped, 0 repeated, 1 echoes, 0 returned");
+    }
   }
 
   @Test
