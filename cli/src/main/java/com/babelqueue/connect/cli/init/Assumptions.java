@@ -1,5 +1,6 @@
 package com.babelqueue.connect.cli.init;
 
+import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.model.dialect.BrokerDialect;
@@ -46,7 +47,8 @@ final class Assumptions {
 
   private static List<String> ofSink(ConnectorSettings sink) {
     List<String> lines = new ArrayList<>();
-    if (!sink.has(Keys.OFFSET_RESET)) {
+    // A sink that takes over a group must also read the partitions for which it has no offset.
+    if (!sink.has(Keys.OFFSET_RESET) && !sink.has(ReturnAddress.GROUP)) {
       lines.add(
           "A new sink starts at the beginning of its topic. To send only new records, add --set %s=latest."
               .formatted(Keys.OFFSET_RESET));

@@ -237,6 +237,12 @@ final class NewConnector {
     if (options.exactlyOnce) {
       config.put(Keys.EXACTLY_ONCE, "required");
     }
+    boolean source = direction == Direction.source;
+    String alternative = source ? broker.patternKey() : broker.exchangeKey();
+    if (options.queue == null && !options.settings.getOrDefault(alternative, "").isEmpty()) {
+      // Validation refuses a queue beside an exchange or a pattern.
+      config.remove(broker.queueKey(source));
+    }
     config.putAll(options.settings);
     decideOnIdenticalMessages(config);
     return config;
