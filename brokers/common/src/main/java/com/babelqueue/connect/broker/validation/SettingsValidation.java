@@ -28,6 +28,7 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.ConfigValue;
 
 /**
  * Validates a connector's settings as a whole, the same way for sources and sinks. It checks
@@ -65,6 +66,7 @@ public final class SettingsValidation {
     props.values().removeIf(Objects::isNull);
     List<Finding> findings = new ArrayList<>(SettingRules.of(rules.asPosted(props), isOldWorker()));
     Config checked = check(posted, props, def, rules, findings);
+    List<String> refused = ConfigErrors.in(checked).stream().map(ConfigValue::name).toList();
     if (!CheckKey.TASKS.isAskedIn(props)) {
       MissingLines.offer(checked, rules.asPosted(props), () -> hasSessions(rules, props));
     }
@@ -76,7 +78,10 @@ public final class SettingsValidation {
     if (CheckKey.WARNINGS.isAskedIn(props)) {
       findings.addAll(0, UnknownSettings.warnings(props, def, prefixes(rules)));
       findings.addAll(rules.ofWorker(props));
-      findings.addAll(ignored(def, props));
+      // A setting's error already says what it lacks.
+      ignored(def, props).stream()
+          .filter(finding -> !refused.contains(finding.setting()))
+          .forEach(findings::add);
       findings.removeIf(finding -> finding.severity() == Finding.Severity.REFUSAL);
       checked.configValues().add(PluginFindings.answer(findings));
     }

@@ -11,6 +11,7 @@ import com.babelqueue.connect.broker.kafka.RetryTiers;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.questions.CheckKey;
 import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.broker.survey.SurveyResult;
 import com.babelqueue.connect.config.Setting;
@@ -130,6 +131,24 @@ class SettingsValidationTest {
     assertThat(validate(survey -> asked.set(true)))
         .noneMatch(value -> CheckKey.isOne(value.name()));
     assertThat(asked).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"idempotency.ttl.ms, 0", "template, 1"})
+  void aRefusedSettingGetsNoWarningThatItHasNoEffect(String refused, int warnings) {
+    ConfigDef def = define();
+    Map<String, String> props = Map.of("idempotency.ttl.ms", "5", CheckKey.WARNINGS.key(), "true");
+    RefusedLogin rules =
+        new RefusedLogin(def) {
+          @Override
+          public void checkTogether(AbstractConfig parsed, ConfigErrors problems) {
+            problems.add(refused, "needs another setting");
+          }
+        };
+
+    assertThat(PluginFindings.in(SettingsValidation.validate(props, def, rules).configValues()))
+        .filteredOn(finding -> finding.cause().contains("has no effect"))
+        .hasSize(warnings);
   }
 
   private interface Broker {
