@@ -53,7 +53,12 @@ final class ConsumerGroups {
 
   static Map<String, KafkaFuture<Set<String>>> topicsOfStreamsGroups(
       Admin admin, Collection<String> groups) {
-    return Listing.topicsOfStreamsGroups(admin, groups);
+    try {
+      return Listing.topicsOfStreamsGroups(admin, groups);
+    } catch (LinkageError e) {
+      // Kafka 4.0's client lists Streams groups, but cannot describe them.
+      return Map.of();
+    }
   }
 
   static Map<ConfigResource, KafkaFuture<Config>> settings(Admin admin, Collection<String> groups) {
