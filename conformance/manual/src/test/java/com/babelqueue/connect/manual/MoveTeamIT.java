@@ -78,6 +78,7 @@ class MoveTeamIT {
       begin(servers, broker, Way.SHARE_GROUP);
     }
     begin(servers, BROKERS.getFirst(), Way.SHARE_GROUP_THAT_CANNOT_FINISH);
+    begin(servers, BROKERS.getFirst(), Way.SINK_FOR_ALL_TEAMS);
   }
 
   private static void begin(TeamMove.Servers servers, TestBroker broker, Way way)
@@ -102,6 +103,7 @@ class MoveTeamIT {
   @CsvSource({
     "rabbitmq, CONSUMER_GROUP",
     "rabbitmq, SHARE_GROUP",
+    "rabbitmq, SINK_FOR_ALL_TEAMS",
     "sqs, CONSUMER_GROUP",
     "sqs, SHARE_GROUP",
     "servicebus, CONSUMER_GROUP",

@@ -11,6 +11,8 @@ import com.babelqueue.connect.harness.KafkaServer;
 import com.babelqueue.connect.harness.RecordText;
 import com.babelqueue.connect.harness.TestBroker;
 import com.babelqueue.connect.harness.TopicReader;
+import com.babelqueue.connect.testbroker.rabbitmq.RabbitMqTestBroker;
+import com.rabbitmq.client.Channel;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
@@ -53,7 +55,13 @@ final class TeamMove {
   enum Way {
     CONSUMER_GROUP,
     SHARE_GROUP,
-    SHARE_GROUP_THAT_CANNOT_FINISH
+    SHARE_GROUP_THAT_CANNOT_FINISH,
+    /** A consumer group, beside one sink that sends to the producers' RabbitMQ exchange. */
+    SINK_FOR_ALL_TEAMS;
+
+    boolean hasShareGroup() {
+      return this == SHARE_GROUP || this == SHARE_GROUP_THAT_CANNOT_FINISH;
+    }
   }
 
   /**
@@ -108,14 +116,14 @@ final class TeamMove {
       createQueue(shipping);
       applications.queueWorker(shipping, jobs.byOtherTeam());
       Activity oldWorker = applications.queueWorker(orders, jobs.byOld());
-      if (way != Way.CONSUMER_GROUP) {
+      if (way.hasShareGroup()) {
         run("kafka-configs.sh");
       }
       shadow();
       Activity first = queueProducer();
       Activity second = queueProducer();
       cutOver(oldWorker);
-      run("-o shipping.json");
+      startSink();
 
       first = moveToTopic(first);
       second = moveToTopic(second);
@@ -161,6 +169,30 @@ final class TeamMove {
         .containsPattern("\\d+:\\d+.*" + orders);
   }
 
+  private void startSink() throws Exception {
+    if (way != Way.SINK_FOR_ALL_TEAMS) {
+      run("-o shipping.json");
+      return;
+    }
+    synchronized (broker) {
+      Channel channel = ((RabbitMqTestBroker) broker).channel();
+      channel.exchangeDeclare(orders + "-events", "topic", true);
+      for (String queue : List.of(orders, shipping)) {
+        channel.queueBind(queue, orders + "-events", "order.#");
+      }
+    }
+    run("-o out.json");
+  }
+
+  private void removeSinkForAllTeams(Activity moved) throws Exception {
+    moved.stop();
+    run("orders-in/pause");
+    awaitNoLag("orders-out");
+    run("orders-in/resume");
+    // The queue keeps its order, so no echo is left once later jobs are done.
+    awaitTraffic();
+  }
+
   private Activity moveToTopic(Activity producer) throws Exception {
     producer.stop();
     Activity moved = applications.topicProducer(orders);
@@ -169,15 +201,18 @@ final class TeamMove {
   }
 
   private void goBack(Activity moved, Activity unmoved) throws Exception {
+    if (way == Way.SINK_FOR_ALL_TEAMS) {
+      removeSinkForAllTeams(moved);
+    }
     if (way != Way.SHARE_GROUP) {
       // Workers that have failed leave jobs from the queue in the topic.
       stopNewWorkers();
       awaitRecord(orders, Set.copyOf(jobs.byNew()));
     }
     applications.queueWorker(orders, jobs.byOld());
-    run("connectors/orders-in");
+    run("connectors/orders-in\n");
     switch (way) {
-      case CONSUMER_GROUP -> run("consumer.override.group.id");
+      case CONSUMER_GROUP, SINK_FOR_ALL_TEAMS -> run("group.id=billing -o");
       case SHARE_GROUP -> {}
       case SHARE_GROUP_THAT_CANNOT_FINISH -> run("offsets.csv");
     }
@@ -199,8 +234,10 @@ final class TeamMove {
       awaitNoLag("orders-back");
       servers.worker().delete(orders + "-back");
     }
-    awaitNoLag("orders-to-shipping");
-    run("connectors/orders-to-shipping");
+    if (way != Way.SINK_FOR_ALL_TEAMS) {
+      awaitNoLag("orders-to-shipping");
+      run("connectors/orders-to-shipping");
+    }
     awaitTraffic();
 
     back.stop();
@@ -222,7 +259,7 @@ final class TeamMove {
   }
 
   private Activity newWorker(String topic, String group, List<String> done) throws IOException {
-    if (way != Way.CONSUMER_GROUP) {
+    if (way.hasShareGroup()) {
       return applications.shareConsumer(topic, group, done);
     }
     Properties settings = new Properties();
