@@ -135,14 +135,13 @@ class BenchmarksIT {
             "messages=500"));
 
     JsonNode all = new ObjectMapper().readTree(folder.resolve("benchmarks.json").toFile());
-    // Linux doubles the consumer's 64 KiB, which 50 round trips a second fill with 330 messages.
-    // The first fetch is not timed. Through a proxy the rate would be over a thousand.
-    assertThat(all.path("kafka-distance").findParents("subject"))
-        .allSatisfy(row -> assertThat(row.path("referenceValue").asDouble()).isBetween(1.0, 400.0))
-        .extracting(row -> row.path("condition").asString())
+    assertThat(all.path("kafka-distance").findValuesAsString("condition"))
         .containsExactly("20 KB, 20 ms, default", "20 KB, 20 ms, -1");
-    assertThat(all.path("broker-distance").findValuesAsString("condition"))
-        .containsExactly("20 KB, 20 ms, the example");
+    // Linux doubles the 100 KiB of Kafka's broker, which 50 round trips a second fill with 512
+    // messages. Through a proxy the rate would be over a thousand.
+    JsonNode rates = all.path("distance").findParent("subject").path("more");
+    assertThat(rates.path(Question.kafkaAt(20)).asDouble()).isBetween(1.0, 750.0);
+    assertThat(rates.path(Question.brokerAt(20)).asDouble()).isPositive();
   }
 
   @Test

@@ -16,7 +16,7 @@ public final class BenchmarkOptions {
   static {
     DEFAULTS.put("parts", "source,sink,queues,tasks,once");
     DEFAULTS.put("distances", "0,2,20");
-    DEFAULTS.put("kafka", "0,5,20");
+    DEFAULTS.put("kafka", "0,2,20");
     DEFAULTS.put("buffers", DistantKafka.DEFAULT_BUFFERS + ",-1");
     DEFAULTS.put("queues", "100,1000");
     DEFAULTS.put("busy", "500");
@@ -111,23 +111,16 @@ public final class BenchmarkOptions {
         new BenchmarkOptions(
             switch (broker) {
               // Its SDK takes longest to compile, and each run begins with many TLS handshakes.
-              case "sqs" -> List.of("parts=sizes,plan,sizing", "warmup=50", "seconds=5");
-              case "servicebus" -> List.of("parts=sizes,plan,sizing", "warmup=35");
-              // What depends on Kafka alone is measured on one broker.
-              case "rabbitmq" -> List.of("parts=sizes,kafka,plan,sizing", "warmup=20");
-              case "redis" -> List.of("parts=sizes,plan,once-rates", "warmup=12");
-              case "artemis" -> List.of("parts=sizes,distance,plan", "warmup=20");
-              default -> List.of("parts=sizes,plan", "warmup=20");
+              case "sqs" -> List.of("parts=distance,plan", "warmup=30", "seconds=2");
+              // What depends on Kafka or Connect alone is measured on one broker.
+              case "rabbitmq" -> List.of("parts=distance,kafka,plan,sizing");
+              case "redis" -> List.of("parts=distance,plan,once-rates");
+              default -> List.of("parts=distance,plan");
             });
     String parts = page.text("parts");
-    page.given.putIfAbsent("seconds", "2");
+    page.given.putIfAbsent("seconds", "1");
     page.given.put("rounds", "2");
     page.given.put("minute", "40");
-    page.given.put("kafka", "0,20");
-    page.given.put("steady", given.getOrDefault("warmup", DEFAULTS.get("steady")));
-    if (page.parts().contains("distance")) {
-      page.given.put("distances", "0,20");
-    }
     page.given.putAll(given);
     page.given.put("parts", parts);
     return page;
@@ -176,14 +169,19 @@ public final class BenchmarkOptions {
     return text("far").isEmpty() ? bytes() : numbers("far");
   }
 
-  /** The sizes for the parts that compare distances, which have other defaults. */
-  List<Integer> distantBytes() {
-    return given.containsKey("bytes") ? bytes() : List.of(330, 20_000);
+  /** The same for a part that has defaults of its own. */
+  List<Integer> bytesOr(Integer... defaults) {
+    return given.containsKey("bytes") ? bytes() : List.of(defaults);
   }
 
   /** Round trips to Kafka, in milliseconds; the shortest first. */
   List<Integer> kafkaDistances() {
     return numbers("kafka").stream().sorted().toList();
+  }
+
+  /** Those of them at which {@code init}'s settings are tried; by default only the longest. */
+  List<Integer> tunedDistances() {
+    return given.containsKey("kafka") ? kafkaDistances() : List.of(kafkaDistances().getLast());
   }
 
   /** The sizes of the socket buffers of Kafka's broker to compare. */
@@ -193,7 +191,7 @@ public final class BenchmarkOptions {
 
   /** The round trips to Kafka for which the parts need a long link. */
   List<Integer> kafkaDelays() {
-    return delaysOf(kafkaDistances(), "kafka", "producer");
+    return delaysOf(kafkaDistances(), "kafka", "producer", "distance");
   }
 
   /** The same for Kafka and the broker together. */
@@ -299,7 +297,9 @@ public final class BenchmarkOptions {
     return number("messages");
   }
 
-  /** How many partitions the topic has that a sink reads. */
+  /**
+   * How many partitions the topic has that a sink reads, or in the part distance a source writes.
+   */
   int partitions() {
     return number("partitions");
   }
@@ -332,7 +332,7 @@ public final class BenchmarkOptions {
     return attempts("producers");
   }
 
-  /** Connector settings that {@link DistantBrokerBenchmark} also tries, in the same form. */
+  /** Connector settings that {@link DistanceBenchmark} also tries, in the same form. */
   List<Map<String, String>> variants() {
     return attempts("variants");
   }

@@ -52,7 +52,7 @@ public final class BridgeBenchmark {
   private final ConditionsBenchmark conditions;
   private final LatencyBenchmark latency;
   private final DistantKafkaBenchmark distantKafka;
-  private final DistantBrokerBenchmark distantBroker;
+  private final DistanceBenchmark distance;
 
   private BridgeBenchmark(
       String broker, Stage stage, BenchmarkOptions options, ResultsFolder folder) {
@@ -69,7 +69,7 @@ public final class BridgeBenchmark {
     this.circles = new CircleBenchmark(broker, stage, options, this::add);
     this.conditions = new ConditionsBenchmark(name, stage, worker, options, this::add);
     this.distantKafka = new DistantKafkaBenchmark(broker, stage, worker, options, this::add);
-    this.distantBroker = new DistantBrokerBenchmark(name, stage, options, this::add);
+    this.distance = new DistanceBenchmark(name, stage, worker, options, this::add);
     this.latency = new LatencyBenchmark(name, stage, options, this::add);
   }
 
@@ -168,7 +168,7 @@ public final class BridgeBenchmark {
       case "plan" -> plan.plan(direction);
       case "steady-state" -> conditions.steadyState(direction);
       case "kafka" -> distantKafka.run(direction);
-      case "distance" -> distantBroker.run(direction);
+      case "distance" -> distance.run(direction);
       case "tls" -> {
         if (Encryption.reaches(broker)) {
           conditions.tls(direction);

@@ -80,9 +80,8 @@ final class ConditionsBenchmark {
   }
 
   void partitions(String direction) throws Exception {
-    Map<String, String> key =
-        direction.equals("source") ? Map.of("kafka.key", "body.customer") : Map.of();
-    Side spread = worker.with(direction, Load.ORDERS.onPartitions(PARTITIONS), key);
+    Load load = Load.ORDERS.onPartitions(PARTITIONS);
+    Side spread = worker.with(direction, load, load.spreadingKey(direction));
     compare(
         Question.PARTITIONS,
         direction,

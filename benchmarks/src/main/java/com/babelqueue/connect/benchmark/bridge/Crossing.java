@@ -24,6 +24,16 @@ interface Crossing {
     };
   }
 
+  /** The same, but the clock starts only when so many have arrived. */
+  default Crossing after(int untimed) {
+    return of(
+        count(),
+        () -> {
+          long arrived = arrived();
+          return arrived < untimed ? 0 : arrived;
+        });
+  }
+
   /** How many cross. */
   int count();
 

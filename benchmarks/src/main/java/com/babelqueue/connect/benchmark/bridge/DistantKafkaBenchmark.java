@@ -31,22 +31,23 @@ record DistantKafkaBenchmark(
   private static final int LEARNING_BYTES = 300_000_000;
 
   /** About the bytes that a round trip carries, which size the first run of a set-up. */
-  private static final int OF_EXAMPLE = 64_000;
+  private static final int OF_EXAMPLE = 120_000;
 
   private static final int OF_FIXED_BUFFER = 200_000;
   private static final int OF_GROWING_BUFFER = 1_000_000;
 
   void run(String direction) throws Exception {
     Map<String, Map<String, String>> settings = settings(direction);
-    for (int bytes : options.distantBytes()) {
+    for (int bytes : options.bytesOr(20_000)) {
       Load load = Load.orders(bytes);
       String run = "kafka-" + direction + bytes;
       Side nearby = worker.with(direction, load, settings.getOrDefault(INIT, Map.of()));
-      double rate = pace(load).find(nearby, run + "-warm", options.warmUp()).rate();
+      worker.warm(direction);
+      double rate = pace(load).find(nearby, run + "-warm", options.warmUp() / 4.0).rate();
       for (String buffers : options.buffers()) {
         stage.distantKafka().useBuffers(buffers);
         List<DistantSetup> setups = new ArrayList<>();
-        for (int millis : options.kafkaDistances()) {
+        for (int millis : options.tunedDistances()) {
           // The broker's buffers make no difference nearby.
           if (millis > 0 || buffers.equals(options.buffers().getFirst())) {
             settings.forEach((label, own) -> {
@@ -103,28 +104,21 @@ record DistantKafkaBenchmark(
       return 0;
     }
     if (direction.equals("sink")) {
-      // The first fetch has crossed the link before its first message arrives.
-      return Integer.parseInt(own.getOrDefault(FETCH, DEFAULT_FETCH)) / 10 * 9;
+      return firstFetchBytes(own);
     }
     // The size of a batch is the limit only where a round trip can carry a large one.
     return millis > 0 && carried(label, buffers) == OF_GROWING_BUFFER ? LEARNING_BYTES : 0;
   }
 
+  /** What has crossed the link to a sink before its first message arrives. */
+  static int firstFetchBytes(Map<String, String> sink) {
+    return Integer.parseInt(sink.getOrDefault(FETCH, DEFAULT_FETCH)) / 10 * 9;
+  }
+
   private Side side(String direction, Load load, int millis, Map<String, String> own, int untimed) {
     Map<String, String> settings = new HashMap<>(stage.distantKafka().overrides(millis));
     settings.putAll(own);
-    Side side =
-        worker.with(
-            direction,
-            load,
-            settings,
-            all ->
-                Crossing.of(
-                    all.count(),
-                    () -> {
-                      long arrived = all.arrived();
-                      return arrived < untimed ? 0 : arrived;
-                    }));
+    Side side = worker.with(direction, load, settings, all -> all.after(untimed));
     return (run, messages) -> side.move(run, untimed + messages);
   }
 

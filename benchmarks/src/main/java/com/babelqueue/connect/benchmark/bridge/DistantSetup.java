@@ -30,7 +30,7 @@ record DistantSetup(String label, int millis, Side side, Pace pace, List<Move> m
       int place = i % setups.size();
       DistantSetup setup =
           setups.get(i / setups.size() % 2 == 0 ? place : setups.size() - 1 - place);
-      System.out.print(setup.label() + " at " + setup.millis() + " ms, ");
+      System.out.print(setup.label() + ", " + setup.distance() + ", ");
       setup.moves().add(setup.pace().step(setup.side(), run + "-" + i));
     }
   }

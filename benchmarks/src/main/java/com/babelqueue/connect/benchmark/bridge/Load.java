@@ -103,6 +103,13 @@ record Load(
     return bytes < 1_000 ? bytes + " bytes" : bytes / 1_000 + " KB";
   }
 
+  /** The setting with which a source spreads {@link #orders} over several partitions. */
+  Map<String, String> spreadingKey(String direction) {
+    return direction.equals("source") && partitions > 1
+        ? Map.of("kafka.key", "body.customer")
+        : Map.of();
+  }
+
   Load onPartitions(int count) {
     return new Load(body, number, bytes, count, settings);
   }

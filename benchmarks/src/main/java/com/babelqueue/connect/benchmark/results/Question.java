@@ -6,7 +6,7 @@ import java.util.Locale;
 /** What the benchmarks answer, each in one table, in the order of the page. */
 public enum Question {
   PLAN(
-      "One task with the example's settings",
+      "One task with the README's settings",
       """
       The worker has the flags of Kafka's start script, and has run for a few minutes. On a small machine the JIT compiler is still at work
       then, and its CPU is included. Messages are ordinary JSON of 330 bytes, on one queue and one partition.
@@ -21,8 +21,22 @@ public enum Question {
       column("p99, ms", Question.P99),
       column("Heap, MiB", Question.HEAP),
       column("Spread, %", Question.SPREAD)),
+  DISTANCE(
+      "Larger messages, and distance",
+      """
+      Messages a second with the same settings, on one queue and one partition, without TLS. Either Kafka or the broker is distant, by this round trip.
+      [The packets are delayed](../README.md#distance), as on a real link, and the socket buffers of Kafka's broker have their default size.
+      Spread is the widest in the row.
+      """,
+      column("Body", "condition"),
+      column("Nearby", "value"),
+      column(kafkaAt(2), kafkaAt(2)),
+      column(kafkaAt(20), kafkaAt(20)),
+      column(brokerAt(2), brokerAt(2)),
+      column(brokerAt(20), brokerAt(20)),
+      column("Spread, %", Question.SPREAD)),
   SIZES(
-      "Larger messages",
+      "A backlog that circles",
       """
       A backlog circles from a topic of six partitions through a sink, a queue and a source, with the settings that `init --bootstrap-server` writes.
       The worker has [warmed up](../README.md#the-warm-benchmark), which need not make its rate steady. Redis uses a stream. CPU is for both directions, without the JIT compiler.
@@ -77,28 +91,17 @@ public enum Question {
       "A source and a distant Kafka",
       """
       Messages a second into one partition of a default topic, by the round trip to Kafka: with the example's settings, and with
-      [those that `init` writes](../../docs/tuning.md#a-distant-kafka), in some rows with one of them changed.
-      [The packets are delayed](../README.md#distance), as on a real link. The socket buffers of Kafka's broker have their default size, or are `-1`.
-      The worker has run for only a minute or two. With `-1`, a new task needs [some seconds](../README.md#parts) to reach these rates.
+      [those that `init --bootstrap-server` writes](../../docs/tuning.md#a-distant-kafka). The socket buffers of Kafka's broker have their default size, or are `-1`.
+      With `-1`, a new task needs [some seconds](../README.md#parts) to reach these rates.
       """,
       Question.exampleAndInit()),
   KAFKA_DISTANCE(
       "A sink and a distant Kafka",
       """
-      The same for a sink that reads one partition, to which `init` gives a growing socket buffer and
+      The same for a sink that reads one partition, to which `init --bootstrap-server` gives
       [a fetch of 8 MiB](../../docs/tuning.md#a-larger-fetch-for-sinks).
       """,
       Question.exampleAndInit()),
-  BROKER_DISTANCE(
-      "A distant broker",
-      """
-      Messages a second with Kafka nearby, and the packets to the broker delayed. The worker has run for only a minute or two.
-      """,
-      column("Body, distance, settings", "condition"),
-      column("Nearby", "referenceValue"),
-      column("Distant", "value"),
-      column("Against nearby", "ratio"),
-      column("Spread, %", Question.SPREAD)),
   BACKLOG(
       "Ten times the backlog",
       "A deep backlog against a tenth of it.\n",
@@ -171,6 +174,16 @@ public enum Question {
     this.title = title;
     this.explanation = explanation;
     this.columns = List.of(columns);
+  }
+
+  /** The name of the rate with this round trip to Kafka. */
+  public static String kafkaAt(int millis) {
+    return "Kafka " + millis + " ms";
+  }
+
+  /** The name of the rate with this round trip to the broker. */
+  public static String brokerAt(int millis) {
+    return "Broker " + millis + " ms";
   }
 
   private static Column column(String heading, String field) {

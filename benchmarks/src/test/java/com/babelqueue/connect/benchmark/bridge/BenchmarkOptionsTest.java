@@ -33,33 +33,31 @@ class BenchmarkOptionsTest {
   void thePageChoosesEachBrokersPartsAndKeepsWhatWasGiven() {
     BenchmarkOptions page = new BenchmarkOptions(List.of("parts=page", "seconds=9"));
 
-    assertThat(page.of("sqs").parts()).containsExactly("sizes", "plan", "sizing");
-    assertThat(page.of("pulsar").parts()).containsExactly("sizes", "plan");
+    assertThat(page.of("sqs").parts()).containsExactly("distance", "plan");
+    assertThat(page.of("redis").parts()).containsExactly("distance", "plan", "once-rates");
     assertThat(page.of("sqs").seconds()).isEqualTo(9);
-    assertThat(new BenchmarkOptions(List.of("parts=page")).of("sqs").seconds()).isEqualTo(5);
+    assertThat(new BenchmarkOptions(List.of("parts=page")).of("sqs").seconds()).isEqualTo(2);
   }
 
   @Test
   void needsLongLinksOnlyForThePartsWithADistance() {
     assertThat(new BenchmarkOptions(List.of("parts=plan,avro")).delays()).isEmpty();
     assertThat(new BenchmarkOptions(List.of("parts=source", "distances=0")).delays()).isEmpty();
-    assertThat(new BenchmarkOptions(List.of("parts=kafka")).delays()).containsExactly(5, 20);
-    assertThat(new BenchmarkOptions(List.of("parts=kafka,distance")).delays())
+    assertThat(new BenchmarkOptions(List.of("parts=kafka")).delays()).containsExactly(2, 20);
+    assertThat(new BenchmarkOptions(List.of("parts=distance", "kafka=5")).delays())
         .containsExactly(2, 5, 20);
   }
 
   @Test
   void sizesNeedNoRootUnlessADistanceIsNamed() {
     assertThat(new BenchmarkOptions(List.of("parts=sizes")).delays()).isEmpty();
-    assertThat(new BenchmarkOptions(List.of("parts=page")).of("redis").delays()).isEmpty();
     assertThat(new BenchmarkOptions(List.of("parts=sizes", "distances=0,20")).delays())
         .containsExactly(20);
   }
 
   @Test
-  void thePagesShortWarmUpsDoNotLimitACircle() {
-    assertThat(new BenchmarkOptions(List.of("parts=page")).of("redis").longestWarmUp())
-        .isEqualTo(80);
+  void aGivenWarmUpLimitsACircle() {
+    assertThat(new BenchmarkOptions(List.of()).longestWarmUp()).isEqualTo(80);
     assertThat(new BenchmarkOptions(List.of("warmup=7")).longestWarmUp()).isEqualTo(7);
   }
 
