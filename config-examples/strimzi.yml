@@ -85,8 +85,9 @@ spec:
     kafka.topic: orders
     topic.creation.default.partitions: "-1"
     topic.creation.default.replication.factor: "-1"
-    producer.override.batch.size: "65536"
+    producer.override.batch.size: "128000"
     producer.override.linger.ms: "0"
+    producer.override.send.buffer.bytes: "-1"
     key.converter: org.apache.kafka.connect.converters.ByteArrayConverter
     value.converter: org.apache.kafka.connect.converters.ByteArrayConverter
     header.converter: org.apache.kafka.connect.converters.ByteArrayConverter

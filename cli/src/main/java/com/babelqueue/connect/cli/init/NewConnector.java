@@ -20,11 +20,13 @@ import com.babelqueue.connect.config.TopicTemplate;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Writes a new connector's file from a bundled example, and says what it has assumed. */
@@ -84,16 +86,18 @@ final class NewConnector {
                     .replaceAll("^-|-$", "")
                 + (direction == Direction.source ? "-from-" : "-to-")
                 + broker.prefix();
+    Map<String, String> worker = options.worker();
+    Set<String> chosen = new HashSet<>(options.settings.keySet());
+    chosen.addAll(ProducerOptions.buffersLeftToWorker(worker));
     StarterSettings starter =
         new StarterSettings(
             new ConnectorSettings(config),
             options.settings.getOrDefault("name", connector),
-            options.settings.keySet());
+            chosen);
     config.putAll(starter.lines());
     config.values().removeIf(String::isEmpty);
     warnOfLoop(config, queueName, topicName);
     SourceSettingRules.forReaders(new ConnectorSettings(config)).ifPresent(terminal::note);
-    Map<String, String> worker = options.worker();
     ProducerOptions.noteForbidden(terminal, "these settings of the file", config.keySet(), worker);
     Map<String, String> fitted =
         options.producer.fit(context, config, options.settings.keySet(), worker);

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -107,6 +108,13 @@ final class ProducerOptions {
       }
     }
     return fitted;
+  }
+
+  /** Returns the overrides of socket buffers that the worker forbids, or whose size it has set. */
+  static List<String> buffersLeftToWorker(Map<String, String> worker) {
+    return Stream.of(ProducerSettings.SEND_BUFFER, ConsumerSettings.RECEIVE_BUFFER)
+        .filter(key -> !allows(worker, key) || worker.containsKey(key.replace(OVERRIDE, "")))
+        .toList();
   }
 
   private static boolean wouldCompactGroups(KafkaSession kafka, ConnectorSettings source)

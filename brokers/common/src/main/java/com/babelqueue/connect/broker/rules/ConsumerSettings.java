@@ -20,7 +20,7 @@ import java.util.Map;
  */
 public final class ConsumerSettings {
   public static final String PREFIX = "consumer.override.";
-  private static final String RECEIVE_BUFFER = PREFIX + "receive.buffer.bytes";
+  public static final String RECEIVE_BUFFER = PREFIX + "receive.buffer.bytes";
   private static final String FETCH = PREFIX + "max.partition.fetch.bytes";
 
   private static final int DEFAULT_FETCH = 1 << 20;

@@ -29,13 +29,19 @@ public final class ProducerSettings {
   public static final String BATCH_SIZE = PREFIX + "batch.size";
   public static final String COMPRESSION = PREFIX + "compression.type";
   static final String LINGER = PREFIX + "linger.ms";
-  private static final String SEND_BUFFER = PREFIX + "send.buffer.bytes";
+  public static final String SEND_BUFFER = PREFIX + "send.buffer.bytes";
 
   /**
-   * The example configurations' batch size in bytes. It is safe for a topic limited to 128 KB, and
-   * the producer's default buffer holds 512 such batches.
+   * The example configurations' batch size in bytes: the largest that is safe for a topic limited
+   * to 128 KB. The producer's default buffer holds two such batches for each of 131 partitions.
    */
-  public static final int EXAMPLE_BATCH = 65_536;
+  public static final int EXAMPLE_BATCH = 128_000;
+
+  /**
+   * The batch size for a source that may write to many partitions at once, or that resends refused
+   * batches. The producer's default buffer holds two such batches for each of 256 partitions.
+   */
+  private static final int SMALL_BATCH = 65_536;
 
   /** Kafka's defaults. A connector cannot see whether its worker has changed them. */
   private static final int DEFAULT_BATCH = 16_384;
@@ -45,7 +51,7 @@ public final class ProducerSettings {
 
   /**
    * The target total size of all partitions' batches. The total may be higher, to keep each batch
-   * at {@link #EXAMPLE_BATCH}.
+   * at {@link #SMALL_BATCH}.
    */
   private static final int ALL_BATCHES = 4 << 20;
 
@@ -73,15 +79,16 @@ public final class ProducerSettings {
 
   private final boolean spread;
 
+  /** Whether the settings name every topic that the source may write to. */
+  private final boolean namesTopics;
+
   /** How many partitions are being written at once. */
   private final long partitions;
 
   /** The highest size limit among the topics of ordinary records. */
   private final int largestRecord;
 
-  /**
-   * Why the recommendation falls back to the example configurations' values; empty if it does not.
-   */
+  /** Why the recommendation cannot follow the topics' limits; empty if it can. */
   private final String fallbackReason;
 
   private ProducerSettings(
@@ -94,6 +101,7 @@ public final class ProducerSettings {
     this.settings = settings;
     this.topics = topics;
     this.spread = source.maySpread();
+    this.namesTopics = source.areAllNamed(queues);
     List<TopicLimits> targets =
         topics.stream().filter(topic -> !deadLetters.contains(topic.topic())).toList();
     this.partitions = targets.stream().mapToLong(topic -> spread ? topic.partitions() : 1).sum();
@@ -114,13 +122,7 @@ public final class ProducerSettings {
 
   public static ProducerSettings of(
       ConnectorSettings settings, Collection<String> queues, List<TopicLimits> topics) {
-    return new ProducerSettings(
-        settings,
-        queues,
-        topics,
-        new SourceTopics(settings).areAllNamed(queues)
-            ? ""
-            : "messages, wildcards, config providers or transforms may choose other topics");
+    return new ProducerSettings(settings, queues, topics, "");
   }
 
   /**
@@ -129,10 +131,13 @@ public final class ProducerSettings {
    * @param reason why the topics are unknown, as a clause to print after "since"
    */
   public static ProducerSettings unknown(ConnectorSettings settings, String reason) {
-    return new ProducerSettings(settings, List.of(), List.of(), reason);
+    return new ProducerSettings(settings, settings.queues(), List.of(), reason);
   }
 
   private String fallbackReasonOfTopics() {
+    if (!namesTopics) {
+      return "messages, wildcards, config providers or transforms may choose other topics";
+    }
     for (TopicLimits topic : topics) {
       if (topic.maxBytes() == TopicLimits.UNKNOWN
           || (spread && topic.partitions() == TopicLimits.UNKNOWN)) {
@@ -232,14 +237,14 @@ public final class ProducerSettings {
     long written = Math.max(1, partitions);
     long wanted;
     if (!fallbackReason.isEmpty()) {
-      wanted = EXAMPLE_BATCH;
-    } else if (buffer() / written < EXAMPLE_BATCH) {
-      // Batches of EXAMPLE_BATCH would exhaust the buffer, which is slower than no override at all.
+      wanted = spread || !namesTopics || settings.toleratesErrors() ? SMALL_BATCH : EXAMPLE_BATCH;
+    } else if (buffer() / written < SMALL_BATCH) {
+      // Batches of SMALL_BATCH would exhaust the buffer, which is slower than no override at all.
       wanted = Math.max(DEFAULT_BATCH, half(buffer() / written));
     } else if (settings.toleratesErrors()) {
-      wanted = EXAMPLE_BATCH;
+      wanted = SMALL_BATCH;
     } else {
-      wanted = Math.max(EXAMPLE_BATCH, half(Math.min(buffer(), ALL_BATCHES) / written));
+      wanted = Math.max(SMALL_BATCH, half(Math.min(buffer(), ALL_BATCHES) / written));
     }
     return Math.min(belowLimit(limit()), wanted);
   }
@@ -275,7 +280,7 @@ public final class ProducerSettings {
 
   public String assumptions() {
     if (settings.toleratesErrors() || !fallbackReason.isEmpty()) {
-      return "The advised batch.size is at most 64 KiB, since "
+      return "The advised batch.size is small, since "
           + (settings.toleratesErrors() ? RESENT_ALONE : fallbackReason)
           + ".";
     }
@@ -313,7 +318,7 @@ public final class ProducerSettings {
     // Compression at least halves typical text.
     long carried = batch() * (addsCodec() ? 2 : 1);
     return carried >= own * MUCH_FASTER
-        || (fallbackReason.isEmpty() && own > batch() && own * partitions > buffer());
+        || (fallbackReason.isEmpty() && own > batch() && 2 * own * partitions > buffer());
   }
 
   /** Returns a warning if a topic would refuse a batch of the source's configured size. */

@@ -1,5 +1,6 @@
 package com.babelqueue.connect.broker.rules;
 
+import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.kafka.RetryTopic;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Converters;
@@ -58,6 +59,7 @@ public final class StarterSettings {
     } else {
       add(Keys.ISOLATION, "read_committed");
       if (!settings.isReinjector()) {
+        add(ConsumerSettings.RECEIVE_BUFFER, KafkaSettings.GROWING_BUFFER);
         addDeadLetterQueue(name);
         addGroup();
       }
@@ -92,6 +94,7 @@ public final class StarterSettings {
     add("topic.creation.default.replication.factor", CLUSTER_DEFAULT);
     add(ProducerSettings.BATCH_SIZE, Integer.toString(ProducerSettings.EXAMPLE_BATCH));
     add(ProducerSettings.LINGER, "0");
+    add(ProducerSettings.SEND_BUFFER, KafkaSettings.GROWING_BUFFER);
     DemandRules.offers(settings).forEach(this::add);
     if (settings.isExactlyOnceSource()) {
       add(Keys.BOUNDARY, "connector");

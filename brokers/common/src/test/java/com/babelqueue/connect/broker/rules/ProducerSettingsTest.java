@@ -57,7 +57,8 @@ class ProducerSettingsTest {
     "1048588, 1, transforms=t transforms.t.type=TimestampRouter, 65536, ",
     "1048588, 1, transforms=t transforms.t.type=com.example.Any, 65536, ",
     "50000, 1, transforms=t transforms.t.type=com.example.Any, 45000, ",
-    "2147483647, 1, '', 65536, ",
+    "2147483647, 1, '', 128000, ",
+    "2147483647, 1, errors.tolerance=all, 65536, ",
     "1048588, 2147483647, kafka.key=id, 65536, "
   })
   void followsTheTopicTheKeyAndTheBuffer(
@@ -70,7 +71,7 @@ class ProducerSettingsTest {
     "lz4, 1073741824, '', 943700, lz4",
     "uncompressed, 1073741824, '', 943700, none",
     "snappy, 1073741824, '', 943700, none",
-    "uncompressed, 1073741824, ~compression.type=zstd, 65536, ",
+    "uncompressed, 1073741824, ~compression.type=zstd, 128000, ",
     "producer, 200000, '', 180000, none"
   })
   void compressesOnlyWhatKafkaStoresAsItIs(
@@ -153,6 +154,8 @@ class ProducerSettingsTest {
     "1, ~batch.size=524288 ~compression.type=zstd, false",
     "1, ~batch.size=${env:BATCH}, false",
     "300, kafka.key=id ~batch.size=65536, false",
+    "131, kafka.key=id ~batch.size=128000, false",
+    "132, kafka.key=id ~batch.size=128000, true",
     "300, kafka.key=id ~batch.size=524288, true",
     "1, kafka.topic=${header.to}, true",
     "1, kafka.topic=${header.to} ~batch.size=65536, false"

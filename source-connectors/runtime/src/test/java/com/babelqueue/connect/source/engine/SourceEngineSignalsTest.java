@@ -214,7 +214,7 @@ class SourceEngineSignalsTest {
     assertThat(adviceAfterTenMinutes(40))
         .singleElement()
         .asString()
-        .contains("producer.override.batch.size=65536");
+        .contains("producer.override.batch.size=128000");
     String batch = "producer.override.batch.size";
     String compression = "producer.override.compression.type";
     assertThat(adviceAfterTenMinutes(40, batch, "65536"))
