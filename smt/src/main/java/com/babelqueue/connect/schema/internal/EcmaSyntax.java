@@ -141,14 +141,15 @@ final class EcmaSyntax {
     boolean first = true;
     while (position < regex.length() && regex.charAt(position) != ')') {
       boolean bar = take("|");
-      java.append(bar ? "|" : term(scope, outermost && first));
+      java.append(bar ? "|" : term(scope, outermost, first));
       first = bar;
     }
     return java.toString();
   }
 
   /** Translates an assertion, or an atom with its quantifier. */
-  private String term(Scope scope, boolean startsMatch) {
+  private String term(Scope scope, boolean outermost, boolean first) {
+    boolean startsMatch = outermost && first;
     if (take(ASSERTION)) {
       return assertion(token.group(), scope, startsMatch);
     }
@@ -165,7 +166,8 @@ final class EcmaSyntax {
       String count = token.group(token.group(3).isEmpty() ? 1 : 3);
       atoms += (atoms - before) * Double.parseDouble(count);
     }
-    return repeated(atom, scope, startsMatch);
+    boolean endsMatch = outermost && (position == regex.length() || regex.charAt(position) == '|');
+    return repeated(atom, scope, startsMatch || endsMatch);
   }
 
   private String assertion(String assertion, Scope scope, boolean startsMatch) {
@@ -190,7 +192,7 @@ final class EcmaSyntax {
     return form == Form.FAST ? "." : IN_LINE;
   }
 
-  private String repeated(String atom, Scope scope, boolean startsMatch) {
+  private String repeated(String atom, Scope scope, boolean atEdgeOfMatch) {
     // RE2/J would take a count with a leading zero for literal text.
     String quantifier = LEADING_ZEROS.matcher(token.group()).replaceAll("");
     boolean counted = token.group(1) != null;
@@ -205,8 +207,8 @@ final class EcmaSyntax {
     if (hasReferences) {
       return atom + quantifier;
     }
-    if (startsMatch && endless) {
-      // A search finds .*a wherever it finds a, and the shorter one is not quadratic.
+    if (atEdgeOfMatch && endless) {
+      // A search finds .*a and a.* wherever it finds a, which is neither quadratic nor deep.
       return atom + LEADING_ZEROS.matcher("{" + min + "}").replaceAll("");
     }
     if (form != Form.GENERAL || atom.length() > MAX_BATCHED_LENGTH) {

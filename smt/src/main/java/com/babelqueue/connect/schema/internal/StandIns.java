@@ -21,15 +21,19 @@ final class StandIns {
   private static final Pattern TELLS_APART =
       Pattern.compile("[^ -~]|\\\\[^dDwWsSbAznrt\\p{Punct}]|\\\\[bnt]-");
 
+  private static final Pattern IGNORES_CASE = Pattern.compile("\\(\\?[ms]*i");
+
   private final boolean hasBoundary;
   private final boolean hasSpace;
   private final boolean tellsApart;
+  private final boolean ignoresCase;
 
   StandIns(String regex) {
     String rest = ANY_CHARACTER.matcher(regex).replaceAll("");
     hasBoundary = rest.contains("\\b") || rest.contains("\\B");
     hasSpace = rest.contains("\\s") || rest.contains("\\S");
     tellsApart = TELLS_APART.matcher(regex).find();
+    ignoresCase = IGNORES_CASE.matcher(regex).find();
   }
 
   /** Returns the stand-in for a character beyond ASCII, which may be that character itself. */
@@ -42,8 +46,10 @@ final class StandIns {
       return NONE;
     }
     return switch (c) {
-      // These end a line, or equal an ASCII letter if case is ignored.
-      case 0x2028, 0x2029, 0x130, 0x131, 0x17F, 0x212A -> NONE;
+      // These end a line.
+      case 0x2028, 0x2029 -> NONE;
+      // These equal an ASCII letter if case is ignored.
+      case 0x130, 0x131, 0x17F, 0x212A -> ignoresCase ? NONE : symbol(c);
       default -> space ? 0x0B : symbol(c);
     };
   }

@@ -166,8 +166,8 @@ class BoundedPatternTest {
   @Test
   void allFormsAgree() {
     Random random = new Random(1);
-    for (int i = 0; i < 500; i++) {
-      String regex = "^" + regex(random, 2) + "$";
+    for (int i = 0; i < 1_000; i++) {
+      String regex = "^" + regex(random, 2) + (i % 2 == 0 ? "$" : "");
       Pattern java = Pattern.compile(regex);
       Pattern general = EcmaSyntax.compile(regex, Form.GENERAL);
       var linear = EcmaSyntax.compileLinear(regex);
@@ -188,11 +188,29 @@ class BoundedPatternTest {
   @Test
   void standInsChangeNoVerdict() {
     String[] atoms = {
-      "\\b", "\\B", "\\s", "\\S", "\\W", ".", "[^a]", "a", "é", "\\v", "[\\t-a]", "\\p{L}",
-      "(?i:k)", "(.)\\1", "\\uFFFD", "😀", "^", "$", "(?m:$)"
+      "\\b",
+      "\\B",
+      "\\s",
+      "\\S",
+      "\\W",
+      ".",
+      "[^a]",
+      "a",
+      "é",
+      "\\v",
+      "[\\t-a]",
+      "\\p{L}",
+      "(?i:k)",
+      "(?si:[is])",
+      "(.)\\1",
+      "\\uFFFD",
+      "😀",
+      "^",
+      "$",
+      "(?m:$)"
     };
     int[] characters =
-        "aé\u0301 \u000b\u00a0\ufeff\u0085\u2028\u212A😀𝐀\ud800".codePoints().toArray();
+        "aé\u0301 \u000b\u00a0\ufeff\u0085\u2028\u212Aıſ😀𝐀\ud800".codePoints().toArray();
     for (String first : atoms) {
       for (String second : atoms) {
         String regex = first + second;
@@ -212,7 +230,7 @@ class BoundedPatternTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"'\\bend\\b', é", "'\\send$', '\u00a0'"})
+  @CsvSource({"'\\bend\\b', é", "'\\bend\\b', ı", "'\\send$', '\u00a0'"})
   void aLateCharacterBeyondAsciiCausesNoSecondMatch(String regex, String character) {
     String start = "word ".repeat(1_000);
     assertThat(matches(regex, start + " end")).isTrue();
@@ -220,6 +238,18 @@ class BoundedPatternTest {
 
     assertThat(matches(regex, start + character + "end")).isTrue();
     assertThat(budget.steps()).isLessThan(ascii + 5);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {"(.|\\s)*\\S(.|\\s)*", "\\w(a|\\w)+|x", "^(a|.){2,}"})
+  void readsNoFurtherThanARepetitionAtTheEndNeeds(String regex) {
+    assertThat(matches(regex, "word")).isTrue();
+    long word = budget.steps();
+
+    assertThat(matches(regex, "word".repeat(5_000))).isTrue();
+    assertThat(budget.steps()).isEqualTo(word);
   }
 
   private static String regex(Random random, int depth) {
