@@ -2,6 +2,7 @@ package com.babelqueue.connect.broker.pulsar;
 
 import com.babelqueue.connect.broker.BrokerException;
 import com.babelqueue.connect.broker.Causes;
+import io.netty.handler.ssl.SslClosedEngineException;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
 import java.util.Optional;
@@ -92,6 +93,7 @@ public final class PulsarFailures {
     return Causes.of(failure).stream()
         .anyMatch(cause ->
             cause instanceof ClosedChannelException
+                || cause instanceof SslClosedEngineException
                 || CLOSED.matcher(String.valueOf(cause.getMessage())).find());
   }
 

@@ -9,9 +9,11 @@ import com.babelqueue.connect.harness.TcpProxy;
 import com.babelqueue.connect.harness.TempDirectory;
 import com.babelqueue.connect.harness.TlsListener;
 import com.babelqueue.connect.harness.TlsMaterial;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import org.apache.pulsar.client.api.PulsarClient;
@@ -50,6 +52,26 @@ class PulsarProxyTest {
 
       assertThat(failure).hasMessageContainingAll(PROXY, "route");
       assertThat(failure.isRetriable()).isTrue();
+    }
+  }
+
+  @Test
+  void namesAProxyThatResetsAfterTheClientHello() throws Exception {
+    try (ServerSocket proxy = new ServerSocket(0, 100, InetAddress.getLoopbackAddress())) {
+      new Thread(() -> resetEachConnection(proxy)).start();
+
+      assertThat(failureAt(proxy.getLocalPort())).hasMessageContainingAll(PROXY, "route");
+    }
+  }
+
+  private static void resetEachConnection(ServerSocket proxy) {
+    while (!proxy.isClosed()) {
+      try (Socket client = proxy.accept()) {
+        client.setSoLinger(true, 0);
+        client.getInputStream().read();
+      } catch (IOException e) {
+        // The client or the test has ended.
+      }
     }
   }
 
