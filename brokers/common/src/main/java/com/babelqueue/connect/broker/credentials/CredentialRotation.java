@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -40,6 +41,13 @@ final class CredentialRotation {
   /** Matches the authentication settings that are passed through to a client. */
   private static final Pattern CLIENT_AUTH_KEYS =
       Pattern.compile("kafka\\.client\\.(sasl|ssl)\\..*|\\w+\\.client\\..*(?i:password|FilePath)");
+
+  /**
+   * Matches the ids and key files that belong to a role or an address. They wait while any other
+   * change is ignored, since that change may be their new role or address.
+   */
+  private static final Pattern DEPENDENT_KEYS =
+      Pattern.compile(".*\\.((?<!oauth2\\.)client|tenant|external)\\.id|.*(?i:FilePath)");
 
   private static final Pattern ADDRESS = Pattern.compile(".*\\.(uri|connection\\.string)");
 
@@ -115,8 +123,7 @@ final class CredentialRotation {
   }
 
   private void applyChanges(Map<String, String> latest) {
-    Map<String, Object> next = new HashMap<>(values);
-    Set<String> taken = new TreeSet<>();
+    Map<String, Object> taken = new TreeMap<>();
     Set<String> left = new TreeSet<>();
     latest.forEach((key, text) -> {
       if (text == null || text.equals(inUse.getOrDefault(key, text))) {
@@ -126,15 +133,20 @@ final class CredentialRotation {
       if (value == null) {
         left.add(key);
       } else {
-        next.put(key, value);
-        inUse.put(key, text);
-        taken.add(key);
+        taken.put(key, value);
       }
     });
+    if (!left.isEmpty()) {
+      taken.keySet().stream().filter(DEPENDENT_KEYS.asMatchPredicate()).forEach(left::add);
+      taken.keySet().removeAll(left);
+    }
     if (!taken.isEmpty()) {
+      taken.keySet().forEach(key -> inUse.put(key, latest.get(key)));
+      Map<String, Object> next = new HashMap<>(values);
+      next.putAll(taken);
       values = Map.copyOf(next);
       version = Math.incrementExact(version);
-      LOG.info("Read new credentials from {}; the next attempt uses them", taken);
+      LOG.info("Read new credentials from {}; the next attempt uses them", taken.keySet());
     }
     if (!left.isEmpty() && !left.equals(ignored)) {
       LOG.warn(

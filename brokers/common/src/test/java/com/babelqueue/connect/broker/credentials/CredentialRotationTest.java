@@ -110,6 +110,32 @@ class CredentialRotationTest {
     assertThat(isTakenOver(new ConfigDef(), key)).isEqualTo(taken);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "mq.role.external.id, false",
+    "mq.managed.identity.client.id, false",
+    "mq.client.tlsKeyFilePath, false",
+    "mq.oauth2.client.id, true",
+    "mq.username, true"
+  })
+  void keepsAnIdThatMayBelongToAnIgnoredChange(String key, boolean taken) {
+    ConfigDef definition =
+        new ConfigDef().define("mq.role.arn", Type.STRING, null, Importance.LOW, "");
+    if (!key.startsWith("mq.client.")) {
+      definition.define(key, Type.STRING, null, Importance.LOW, "");
+    }
+    CredentialRotation both =
+        new CredentialRotation(
+            definition,
+            Map.of(key, "old", "mq.role.arn", "old"),
+            () -> Map.of(key, "new", "mq.role.arn", "new"),
+            () -> 0);
+
+    both.reread();
+
+    assertThat(both.values()).isEqualTo(taken ? Map.of(key, "new") : Map.of());
+  }
+
   private static boolean isTakenOver(ConfigDef definition, String key) {
     CredentialRotation single =
         new CredentialRotation(definition, Map.of(key, "old"), () -> Map.of(key, "new"), () -> 0);
