@@ -23,7 +23,7 @@ final class MarkdownTables {
 
       Use these figures for a first estimate, and then measure your own set-up. The broker, Kafka and the worker shared one machine, and
       SQS and Service Bus were emulators, so a rate is often the broker's limit. For the published page, the brokers and Kafka keep
-      their data on a RAM disk, and each median is of two runs of a few seconds.
+      their data on a RAM disk, and each median is of two runs of one to four seconds.
 
       Each figure is a median. A *ratio*, such as 0.80×, compares two set-ups that took turns in one run. *Spread* is the fastest run less
       the slowest, in percent of the median; for a ratio it is the wider of the two sides. A difference within the spread means nothing.

@@ -26,7 +26,7 @@ public enum Question {
       """
       Messages a second with the same settings, on one queue and one partition, without TLS. Either Kafka or the broker is distant, by this round trip.
       [The packets are delayed](../README.md#distance), as on a real link, and the socket buffers of Kafka's broker have their default size.
-      Spread is the widest in the row.
+      A run lasts about a second, and includes the ramp-up of a new task, so compare the figures within a row. Spread is the widest in the row.
       """,
       column("Body", "condition"),
       column("Nearby", "value"),

@@ -40,7 +40,7 @@ abstract class RedisReceiver extends PullReceiver<RedisSourceConfig> {
    */
   private static final int POLLS_PER_DUE_CHECK = 10;
 
-  /** The most settlements in one round trip; at 20 ms that allows 50,000 messages a second. */
+  /** So many settlements are sent without lingering. A round trip takes all that are waiting. */
   private static final int SETTLEMENT_BATCH = 1_000;
 
   /**
