@@ -128,10 +128,10 @@ final class Loops {
 
   private static boolean shareAccount(
       ConnectorState sink, QueueAddress destination, SourceQueue queue) {
-    String key = sink.broker().accountKey();
     return destination.scope().equals(queue.address().scope())
         && (!destination.scope().isEmpty()
-            || sink.setting(key).equals(queue.source().setting(key)));
+            || sink.broker().accountKeys().stream()
+                .allMatch(key -> sink.setting(key).equals(queue.source().setting(key))));
   }
 
   private static List<Destination> namedQueue(ConnectorState sink, String topic) {

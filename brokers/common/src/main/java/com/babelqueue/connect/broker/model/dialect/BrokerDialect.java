@@ -317,9 +317,9 @@ public interface BrokerDialect {
     return Reach.NO;
   }
 
-  /** Returns the key of the credentials that choose the account, where an address names none. */
-  default String accountKey() {
-    return "";
+  /** Returns the keys of the credentials that choose the account, where an address names none. */
+  default List<String> accountKeys() {
+    return List.of();
   }
 
   // Headers.

@@ -87,8 +87,8 @@ public record SqsDialect() implements BrokerDialect {
   }
 
   @Override
-  public String accountKey() {
-    return "sqs.access.key.id";
+  public List<String> accountKeys() {
+    return List.of("sqs.access.key.id", "sqs.role.arn");
   }
 
   @Override
