@@ -101,11 +101,8 @@ class SinkEchoTest {
   }
 
   @Test
-  void withoutTheSettingAMarkIsAnyHeader() {
-    String mark = mark("move", "orders", "job", 0);
-
-    assertThat(sent(mark, "bridge.name", "").headers())
-        .containsExactly(new NativeHeader(BridgeMark.HEADER, mark));
+  void withoutTheSettingARecordIsSentWithoutItsMark() {
+    assertThat(sent(mark("move", "orders", "job", 0), "bridge.name", "").headers()).isEmpty();
   }
 
   private static String mark(String bridges, String topic, String value, long time) {
