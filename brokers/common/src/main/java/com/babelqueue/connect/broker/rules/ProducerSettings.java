@@ -134,6 +134,11 @@ public final class ProducerSettings {
     return new ProducerSettings(settings, settings.queues(), List.of(), reason);
   }
 
+  /** Returns the batch size for a source whose topics have not been looked up. */
+  static long starterBatch(ConnectorSettings settings) {
+    return unknown(settings, "Kafka was not asked").batch();
+  }
+
   private String fallbackReasonOfTopics() {
     if (!namesTopics) {
       return "messages, wildcards, config providers or transforms may choose other topics";

@@ -92,7 +92,7 @@ public final class StarterSettings {
   private void addForSource(String name) {
     add("topic.creation.default.partitions", CLUSTER_DEFAULT);
     add("topic.creation.default.replication.factor", CLUSTER_DEFAULT);
-    add(ProducerSettings.BATCH_SIZE, Integer.toString(ProducerSettings.EXAMPLE_BATCH));
+    add(ProducerSettings.BATCH_SIZE, Long.toString(ProducerSettings.starterBatch(settings)));
     add(ProducerSettings.LINGER, "0");
     add(ProducerSettings.SEND_BUFFER, KafkaSettings.GROWING_BUFFER);
     DemandRules.offers(settings).forEach(this::add);

@@ -15,6 +15,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StarterSettingsTest {
   private static final Path ROOT = Path.of(System.getProperty("babelqueue.root"));
@@ -53,8 +55,20 @@ class StarterSettingsTest {
             "\"consumer.override.receive.buffer.bytes\": \"-1\"");
   }
 
+  @ParameterizedTest
+  @CsvSource({"orders, none, 128000", "orders, body.id, 65536", "${header.to}, none, 65536"})
+  void aSourceThatSpreadsItsRecordsGetsSmallerBatches(String topic, String key, String batch) {
+    ConnectorSettings source =
+        new ConnectorSettings(
+            Map.of(Keys.CLASS, "SqsSource", Keys.KAFKA_TOPIC, topic, Keys.KAFKA_KEY, key));
+
+    assertThat(new StarterSettings(source, "orders", Set.of()).lines())
+        .containsEntry(ProducerSettings.BATCH_SIZE, batch);
+  }
+
   private static List<String> clientLines(String connectorClass) {
-    ConnectorSettings settings = new ConnectorSettings(Map.of(Keys.CLASS, connectorClass));
+    ConnectorSettings settings =
+        new ConnectorSettings(Map.of(Keys.CLASS, connectorClass, Keys.KAFKA_TOPIC, "orders"));
     return new StarterSettings(settings, "orders", Set.of())
         .lines().entrySet().stream()
             .filter(line -> line.getKey().contains(".override."))
