@@ -169,6 +169,8 @@ final class ProducerOptions {
       String written =
           overrides.entrySet().stream().map(String::valueOf).collect(Collectors.joining(", "));
       terminal.note("The " + direction + " gets " + written + ". " + assumptions);
+    } else if (advised.isEmpty() && !assumptions.isEmpty()) {
+      terminal.note(assumptions);
     }
     return overrides;
   }
