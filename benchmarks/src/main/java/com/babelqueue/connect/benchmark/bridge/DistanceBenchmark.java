@@ -22,9 +22,6 @@ record DistanceBenchmark(
     BenchmarkOptions options,
     BiConsumer<Question, Result> results) {
 
-  /** About the bytes that a round trip to Kafka carries, which size a set-up's first run. */
-  private static final int TO_KAFKA_BYTES = 120_000;
-
   /** About the bytes that cost a connector as much as one more message does. */
   private static final int MESSAGE_COST_BYTES = 3_000;
 
@@ -49,7 +46,8 @@ record DistanceBenchmark(
       for (Map<String, String> variant : variants) {
         for (Links link : links) {
           Pace pace = new Pace(options.seconds(), options.messages(), bytes);
-          pace.expect(Math.min(rate, TO_KAFKA_BYTES * 1e3 / link.kafka() / bytes));
+          pace.expect(
+              Math.min(rate, DistantKafkaBenchmark.OF_EXAMPLE * 1e3 / link.kafka() / bytes));
           setups.add(
               new DistantSetup(
                   link.label(),

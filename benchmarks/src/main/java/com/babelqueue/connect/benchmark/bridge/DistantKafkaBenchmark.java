@@ -31,7 +31,7 @@ record DistantKafkaBenchmark(
   private static final int LEARNING_BYTES = 300_000_000;
 
   /** About the bytes that a round trip carries, which size the first run of a set-up. */
-  private static final int OF_EXAMPLE = 120_000;
+  static final int OF_EXAMPLE = 120_000;
 
   private static final int OF_FIXED_BUFFER = 200_000;
   private static final int OF_GROWING_BUFFER = 1_000_000;
