@@ -35,7 +35,7 @@ public final class ProducerSettings {
    * The example configurations' batch size in bytes: the largest that is safe for a topic limited
    * to 128 KB. The producer's default buffer holds two such batches for each of 131 partitions.
    */
-  public static final int EXAMPLE_BATCH = 128_000;
+  private static final int EXAMPLE_BATCH = 128_000;
 
   /**
    * The batch size for a source that may write to many partitions at once, or that resends refused
@@ -135,7 +135,7 @@ public final class ProducerSettings {
   }
 
   /** Returns the batch size for a source whose topics have not been looked up. */
-  static long starterBatch(ConnectorSettings settings) {
+  public static long starterBatch(ConnectorSettings settings) {
     return unknown(settings, "Kafka was not asked").batch();
   }
 
@@ -285,7 +285,7 @@ public final class ProducerSettings {
 
   public String assumptions() {
     if (settings.toleratesErrors() || !fallbackReason.isEmpty()) {
-      return "The advised batch.size is small, since "
+      return "A larger batch.size is not advised, since "
           + (settings.toleratesErrors() ? RESENT_ALONE : fallbackReason)
           + ".";
     }

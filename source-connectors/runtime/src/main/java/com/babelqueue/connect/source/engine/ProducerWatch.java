@@ -105,7 +105,7 @@ final class ProducerWatch {
     if (!settings.has(BATCH_SIZE)) {
       advice.add(
           "Set %s=%s, if the topic's max.message.bytes is at least that size."
-              .formatted(BATCH_SIZE, ProducerSettings.EXAMPLE_BATCH));
+              .formatted(BATCH_SIZE, ProducerSettings.starterBatch(settings)));
     }
     if (!advice.isEmpty() || !settings.has(ProducerSettings.COMPRESSION)) {
       advice.add(

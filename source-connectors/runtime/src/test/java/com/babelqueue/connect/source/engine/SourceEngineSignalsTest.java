@@ -226,6 +226,14 @@ class SourceEngineSignalsTest {
   }
 
   @Test
+  void advisesTheSmallerBatchForRecordsThatSpreadOverPartitions() throws Exception {
+    assertThat(adviceAfterTenMinutes(40, "kafka.key", "id"))
+        .singleElement()
+        .asString()
+        .contains("producer.override.batch.size=65536");
+  }
+
+  @Test
   void givesNoAdviceWhileTheProducerKeepsUp() throws Exception {
     assertThat(adviceAfterTenMinutes(5)).isEmpty();
   }
