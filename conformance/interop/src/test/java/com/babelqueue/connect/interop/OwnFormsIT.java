@@ -46,17 +46,20 @@ class OwnFormsIT {
     started.forEach(cluster.rest()::delete);
   }
 
-  /** Connects a queue to the one of its name with {@code -copy}, with a setting on both ends. */
-  private void bridge(TestBroker broker, String queue, String key, String value) throws Exception {
+  /** Connects a queue to the one of its name with {@code -copy}, with settings on both ends. */
+  private void bridge(TestBroker broker, String queue, String... pairs) throws Exception {
     String copy = queue + "-copy";
     broker.createQueue(copy);
     cluster.createTopics(queue);
-    cluster.start(queue, broker.source(queue, broker.address()), key, value, "kafka.topic", queue);
+    Map<String, String> source = broker.source(queue, broker.address());
+    source.put("kafka.topic", queue);
+    cluster.start(queue, source, pairs);
     Map<String, String> sink = broker.sink(copy, broker.address());
+    sink.put("topics", queue);
     if (broker instanceof ArtemisTestBroker) {
       sink.put("message.body.kind", "${header.mq_body_kind}");
     }
-    cluster.start("to-" + copy, sink, key, value, "topics", queue);
+    cluster.start("to-" + copy, sink, pairs);
     started.addAll(List.of(queue, "to-" + copy));
   }
 
@@ -82,7 +85,7 @@ class OwnFormsIT {
   void anEmptyListIsAcceptedAsDataOnRequest() throws Exception {
     redis().send("php", List.of(envelope("[]")));
 
-    bridge(redis(), "php", "envelope.accept.empty.list", "true");
+    bridge(redis(), "php", "message.format", "babelqueue", "envelope.accept.empty.list", "true");
 
     assertThat(redis().take("php-copy", 1, LIMIT))
         .map(NativeMessage::text)

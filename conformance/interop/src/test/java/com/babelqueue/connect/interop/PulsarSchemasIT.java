@@ -19,6 +19,7 @@ import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.Schema;
 import org.apache.pulsar.client.api.schema.SchemaDefinition;
+import org.apache.pulsar.client.schema.AvroTrustedClasses;
 import org.apache.pulsar.common.schema.KeyValue;
 import org.apache.pulsar.common.schema.KeyValueEncodingType;
 import org.apache.pulsar.common.schema.SchemaInfo;
@@ -63,6 +64,8 @@ class PulsarSchemasIT {
 
   @BeforeAll
   void bridge() {
+    // This test's own clients bind a JSON definition to a class, which Avro must trust.
+    AvroTrustedClasses.trust(Order.class);
     for (String topic : TOPICS) {
       access.createQueue(topic);
       access.createQueue(topic + "-copy");
