@@ -65,6 +65,11 @@ def transport_of(options):
         from babelqueue.asb_transport import AsbTransport
 
         return AsbTransport(connection_string=os.environ["AZURE_SERVICEBUS_CONNECTION_STRING"])
+    if scheme == "redis" and options.fail_below:
+        from babelqueue.redis_transport import RedisTransport
+
+        # With a lease, a failed message would wait in <queue>:processing for 90 s.
+        return RedisTransport(options.url, retry_after=None)
     return make_transport(options.url)
 
 
