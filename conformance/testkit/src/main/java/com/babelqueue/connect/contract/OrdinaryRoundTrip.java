@@ -96,7 +96,7 @@ final class OrdinaryRoundTrip {
     String both = "two-way";
     List<OrdinaryMessage> sent = sendable();
     stage.createTopic(both);
-    stage.feed(messages.stream().map(message -> DocumentedRecord.of(both, message)).toList());
+    stage.feed(messages.stream().map(message -> asASourceWrites(both, message)).toList());
     startSink(both, both, Map.of("bridge.name", both));
     client.send(both, sent);
     Map<String, String> source = Stage.envelopeSettings(broker.source(both, broker.address()));
@@ -192,6 +192,20 @@ final class OrdinaryRoundTrip {
           .as("messages beside %s", reasons)
           .isEqualTo(count - reasons.size());
     }
+  }
+
+  /**
+   * The documented record, with a source's escape for a line break in a map. Other JSON does not
+   * come back from an AMQP map unchanged, and so has one echo (docs/two-way-bridge.md).
+   */
+  private static ProducerRecord<byte[], byte[]> asASourceWrites(
+      String topic, OrdinaryMessage message) {
+    ProducerRecord<byte[], byte[]> record = DocumentedRecord.of(topic, message);
+    if (!(message.body() instanceof Map)) {
+      return record;
+    }
+    String json = new String(record.value(), UTF_8).replace("\\n", "\\u000a");
+    return new ProducerRecord<>(topic, null, record.key(), json.getBytes(UTF_8), record.headers());
   }
 
   private List<OrdinaryMessage> sendable() {
