@@ -34,6 +34,10 @@ final class Deployment implements AutoCloseable {
   private static final Duration STUCK = Duration.ofSeconds(Long.getLong("takeover.limit", 90));
 
   private static final Duration STATUS_INTERVAL = Duration.ofSeconds(4);
+
+  /** A task that is unassigned for longer than this is not waiting for a rebalance. */
+  private static final Duration REBALANCE = Duration.ofSeconds(40);
+
   private static final String FENCED =
       "ProducerFenced|InvalidProducerEpoch|InvalidTxnState|was replaced";
 
@@ -58,6 +62,9 @@ final class Deployment implements AutoCloseable {
   final TempDirectory folder = TempDirectory.create("gates");
   final List<DeployedSource> sources = new ArrayList<>();
   final List<DeployedSink> sinks = new ArrayList<>();
+
+  /** When each task that is unassigned now was first seen so. Used by the test's thread. */
+  private final Map<String, Long> unassignedSince = new HashMap<>();
 
   /** How often the current fault ends a connection or a task; each time allows duplicates. */
   int interruptions;
@@ -192,9 +199,27 @@ final class Deployment implements AutoCloseable {
               System.out.println("[deployment] restarting " + name + " after " + task.trace());
               workers.rest().restartTask(name, task.id());
             }
+            restartIfLeftUnassigned(name, task);
           }
         });
     return busy;
+  }
+
+  /**
+   * A fenced task can show as unassigned instead of failed, if the worker that replaced it has
+   * written the last status. Connect does not start it again (docs/exactly-once.md).
+   */
+  private void restartIfLeftUnassigned(String name, ConnectorStatus.Task task) {
+    String id = name + "-" + task.id();
+    boolean mayBeFenced = exactlyOnce && (fault == Fault.FREEZE || fault == Fault.FREEZE_AND_CUT);
+    long now = System.nanoTime();
+    if (!mayBeFenced || !task.state().equals("UNASSIGNED")) {
+      unassignedSince.remove(id);
+    } else if (now - unassignedSince.computeIfAbsent(id, _ -> now) > REBALANCE.toNanos()) {
+      System.out.println("[deployment] restarting " + id + ", which stayed unassigned");
+      unassignedSince.remove(id);
+      workers.rest().restartTask(name, task.id());
+    }
   }
 
   /** Waits until the condition has held for each connector, as long as they make progress. */
