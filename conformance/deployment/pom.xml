@@ -164,6 +164,9 @@
         <configuration>
           <systemPropertyVariables>
             <babelqueue.debezium>${debezium.folder}</babelqueue.debezium>
+            <!-- The embedded Artemis needs Unsafe to load its journal again, and Netty avoids it on Java 25.
+                 The workers have JVMs of their own, with Netty's default. -->
+            <io.netty.noUnsafe>false</io.netty.noUnsafe>
           </systemPropertyVariables>
           <!-- The reports name the fault and the connector of each result. -->
           <statelessTestsetReporter implementation="org.apache.maven.plugin.surefire.extensions.junit5.JUnit5Xml30StatelessReporter">
