@@ -147,9 +147,7 @@ final class TeamMove {
     Activity worker = newWorker(shadow, prefix + "billing-shadow", tried);
     Await.until("the shadow worker has a job", LIMIT, () -> !tried.isEmpty());
     producer.stop();
-    Await.until(
-        "the shadow worker has the last job", LIMIT, () -> tried.contains(jobs.sent().getLast()));
-    assertThat(tried).as("jobs that waited for the shadow worker").contains(jobs.sent().getFirst());
+    // That includes the jobs that were in the topic before the worker started.
     await("the shadow worker", () -> tried);
     worker.stop();
     run("connectors/orders-shadow");
