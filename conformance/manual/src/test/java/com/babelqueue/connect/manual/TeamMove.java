@@ -147,7 +147,7 @@ final class TeamMove {
     Activity worker = newWorker(shadow, prefix + "billing-shadow", tried);
     Await.until("the shadow worker has a job", LIMIT, () -> !tried.isEmpty());
     producer.stop();
-    // That includes the jobs that were in the topic before the worker started.
+    // The worker must also get the jobs that were in the topic before it started.
     await("the shadow worker", () -> tried);
     worker.stop();
     run("connectors/orders-shadow");
