@@ -57,18 +57,18 @@ spec:
   build:
     output:
       type: docker
-      image: registry.example.com/babelqueue-connect:2.1.0
+      image: registry.example.com/babelqueue-connect:2.2.0
       pushSecret: registry-credentials
     plugins:
       # The archive of one connector each: all of them in one plugin would share a class path, which they cannot.
       - name: sqs-source
         artifacts:
           - type: zip
-            url: https://files.example.com/babelqueue-kafka-connect-sqs-source-2.1.0.zip
+            url: https://files.example.com/babelqueue-kafka-connect-sqs-source-2.2.0.zip
       - name: rabbitmq-sink
         artifacts:
           - type: zip
-            url: https://files.example.com/babelqueue-kafka-connect-rabbitmq-sink-2.1.0.zip
+            url: https://files.example.com/babelqueue-kafka-connect-rabbitmq-sink-2.2.0.zip
 ---
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaConnector
