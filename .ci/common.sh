@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What .ci/run and .ci/suite share.
+# What .ci/run, .ci/suite and .ci/broker share.
 
 # Java 17, the oldest that the plugins run on, for the workers of Kafka 3. Without it, the JDK that builds runs them.
 java=$( (grep -lsE '^JAVA_VERSION="17\.' /usr/lib/jvm/*/release || true) | tail -1)
@@ -7,6 +7,9 @@ java=${java%/release}
 
 # These tests keep every core busy; more modules at a time would only slow each other down.
 options=(-B -ntp -fae -T2C -Psystem -Dbabelqueue.oldest.java="$java")
+
+# Error Prone on the tests' own code, which mvn verify leaves out.
+lint_tests=-Derrorprone.tests='-Xplugin:ErrorProne -Xep:BadImport:OFF -Xep:InlineFormatString:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:NullAway:OFF -XepExcludedPaths:.*/generated-sources/.*'
 
 # Optional copies of BabelQueue's conformance suite; see docs/development/testing.md. The project's own cases always run.
 public=${BABELQUEUE_PUBLIC_SUITE:-../shared/conformance}

@@ -24,6 +24,12 @@ record Release(String commit) {
     return all().getLast();
   }
 
+  /** All but the last. */
+  static List<Release> older() throws IOException {
+    List<Release> all = all();
+    return all.subList(0, all.size() - 1);
+  }
+
   /** A file or folder that only the last release has: the command line, or the examples. */
   Path file(String name) {
     return folder().resolve(name);

@@ -36,6 +36,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -100,9 +101,18 @@ class UpgradeIT {
     return resource;
   }
 
+  @Test
+  void takesOverFromTheLastRelease() throws Exception {
+    takeOverFrom(Release.last());
+  }
+
   @ParameterizedTest
-  @MethodSource("com.babelqueue.connect.compatibility.Release#all")
-  void todaysJarsTakeOverFromAKilledWorkerOfTheRelease(Release release) throws Exception {
+  @MethodSource("com.babelqueue.connect.compatibility.Release#older")
+  void takesOverFromAnOlderRelease(Release release) throws Exception {
+    takeOverFrom(release);
+  }
+
+  private void takeOverFrom(Release release) throws Exception {
     List<Path> released = new ArrayList<>();
     for (String plugin : PLUGINS) {
       released.add(release.plugin(plugin));
