@@ -59,6 +59,27 @@ class SuiteTableTest {
         .isEmpty();
   }
 
+  /** Otherwise {@code .ci/suite --changed} would list nothing for a change in it. */
+  @Test
+  void everyModuleIsInThePathsOfASuite() throws IOException {
+    String brokers = String.join("|", ROOT.resolve("conformance/brokers").toFile().list());
+    List<Pattern> paths =
+        Stream.concat(
+                TABLE.rows().stream().map(row -> row.module() + "/"),
+                Files.readAllLines(ROOT.resolve(".ci/suite-paths")).stream()
+                    .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                    .map(line -> line.split(" ", 2)[0].replace("BROKER", "(" + brokers + ")")))
+            .map(Pattern::compile)
+            .toList();
+
+    assertThat(BuildOrderTest.modulesBelow(ROOT))
+        .map(module -> ROOT.relativize(module).toString().replace('\\', '/') + "/pom.xml")
+        .contains("brokers/redis/pom.xml")
+        .filteredOn(pom -> paths.stream().noneMatch(path -> path.matcher(pom).lookingAt()))
+        .as("modules that neither .ci/suites nor .ci/suite-paths names")
+        .isEmpty();
+  }
+
   private static boolean hasSystemTests(String name, Map<String, String> sources) {
     String source = sources.getOrDefault(name, "");
     Matcher parent = PARENT.matcher(source);
