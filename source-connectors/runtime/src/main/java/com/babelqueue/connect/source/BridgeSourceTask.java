@@ -257,7 +257,7 @@ public abstract class BridgeSourceTask extends SourceTask {
    */
   @Override
   public final void commit() {
-    if (Thread.currentThread() == poller) {
+    if (Thread.currentThread() == poller && watch.transactionEnded(handoff.isAllReported())) {
       handoff.transactionEnded();
     }
   }

@@ -96,6 +96,9 @@ public final class RecordHandoff {
   /** The value of {@link #taken} before the last poll; owned by the task's thread. */
   private long takenBeforePoll;
 
+  /** The value of {@link #taken} when the last transaction ended; task's thread only. */
+  private long takenAtCommit;
+
   /** How many taken records belong to transactions that have ended; task's thread only. */
   private long inEndedTransactions;
 
@@ -239,14 +242,25 @@ public final class RecordHandoff {
   }
 
   /**
-   * Notes the end of a transaction: records taken before the latest poll and not reported were
-   * dropped (CONNECT-15). Task's thread.
+   * Notes the end of a transaction that left no record behind: records taken before the latest poll
+   * and not reported were dropped (CONNECT-15). Task's thread.
    */
   public void transactionEnded() {
     inEndedTransactions = takenBeforePoll;
+    takenAtCommit = taken;
     if (tracking.recognizesContent()) {
       leaseEnds = ticker.getAsLong() + SHORT_LEASE.toNanos();
     }
+  }
+
+  /** Whether Connect has reported each record that it has taken. Task's thread. */
+  public boolean isAllReported() {
+    return reportedTotal.get() >= taken;
+  }
+
+  /** Whether a taken record may be in a transaction that is still open. Task's thread. */
+  boolean hasUncommitted() {
+    return takenAtCommit < taken && !isAllReported();
   }
 
   boolean isPolled() {
@@ -347,7 +361,7 @@ public final class RecordHandoff {
 
   private boolean mayTake() {
     awaitsReports = needsOwnBatch();
-    return !records.isEmpty() && (!awaitsReports || reportedTotal.get() >= taken);
+    return !records.isEmpty() && (!awaitsReports || isAllReported());
   }
 
   /**

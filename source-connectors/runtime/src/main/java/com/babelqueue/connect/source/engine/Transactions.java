@@ -129,6 +129,8 @@ public final class Transactions {
     long now = ticker.getAsLong();
     if (committed == null
         || handoff.hasFailed()
+        // Connect would report the records that the abort discards as written.
+        || handoff.hasUncommitted()
         || (busy && now - correctedAt < BETWEEN_CORRECTIONS.toNanos())) {
       return List.of();
     }

@@ -1,7 +1,9 @@
 package com.babelqueue.connect.source.watch;
 
 import com.babelqueue.connect.source.offsets.DeliveryTracking;
+import java.util.AbstractMap;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.header.Headers;
@@ -29,6 +31,9 @@ public final class BridgeSourceRecord extends SourceRecord {
    * thread.
    */
   @Nullable DeliveryTracking log;
+
+  /** Runs whenever the offset's fields are read; null until Connect begins. Task's thread. */
+  @Nullable Runnable offsetRead;
 
   public BridgeSourceRecord(
       WatchedMessage message,
@@ -96,9 +101,21 @@ public final class BridgeSourceRecord extends SourceRecord {
   @Override
   public Map<String, ?> sourceOffset() {
     SplitDeadLetter split = progress().split;
-    return log != null && split != null && split.hasNext()
-        ? log.offsetOf(message, false).getValue()
-        : super.sourceOffset();
+    Map<String, ?> offset =
+        log != null && split != null && split.hasNext()
+            ? log.offsetOf(message, false).getValue()
+            : super.sourceOffset();
+    return offsetRead == null ? offset : watched(offset, offsetRead);
+  }
+
+  private static <V> Map<String, V> watched(Map<String, V> offset, Runnable read) {
+    return new AbstractMap<>() {
+      @Override
+      public Set<Entry<String, V>> entrySet() {
+        read.run();
+        return offset.entrySet();
+      }
+    };
   }
 
   void refusedByKafka() {

@@ -32,6 +32,11 @@ public final class RecordWatch {
       "Connect skipped a record of the same batch after a retriable error, such as a schema"
           + " registry's timeout. Restart the task, and raise errors.retry.timeout";
 
+  private static final String EARLY_COMMIT =
+      "The task stops, since Kafka's producer committed a transaction before it had sent all of its"
+          + " records, which is a rare race in Kafka's client. Their messages stay on the queue;"
+          + " restart the task";
+
   private final DeliveryTracking tracking;
   private final ProducerAcks acks = new ProducerAcks();
   private final boolean tolerant;
@@ -73,6 +78,22 @@ public final class RecordWatch {
    * disproves that; written by the producer's thread.
    */
   private volatile boolean mayWriteToString;
+
+  /** Whether Connect has begun the latest batch, and not reached its end. */
+  private volatile boolean midBatch;
+
+  /**
+   * Whether the transaction holds a record, which shows in Connect's reading an offset after the
+   * batch (CONNECT-20). Without transactions, another thread reads offsets, and this is ignored.
+   */
+  private volatile boolean holdsRecords;
+
+  private final Runnable offsetRead =
+      () -> {
+        if (!midBatch) {
+          holdsRecords = true;
+        }
+      };
 
   /** The error that fails the task. Written by the task's thread or the producer's. */
   private volatile @Nullable RuntimeException failure;
@@ -122,6 +143,25 @@ public final class RecordWatch {
       failuresSeen = failures.count();
     }
     return new Batch(records);
+  }
+
+  /**
+   * Judges a transaction that has ended. If it held any record, Connect has reported all of them.
+   * So a missing report means that the producer left records behind (CONNECT-36).
+   *
+   * @param allReported whether Connect has reported each record that it has polled
+   * @return whether Kafka has each polled record that was not dropped. False if a pause has ended
+   *     the transaction within a batch, or if the task must fail
+   */
+  public boolean transactionEnded(boolean allReported) {
+    if (midBatch) {
+      return false;
+    }
+    if (holdsRecords && !allReported && failure == null) {
+      failure = ConnectErrors.fatal(EARLY_COMMIT);
+    }
+    holdsRecords = false;
+    return failure == null;
   }
 
   /**
@@ -321,7 +361,8 @@ public final class RecordWatch {
             failIfConnectSkipped();
           }
           check();
-          return next < records.size();
+          midBatch = next < records.size();
+          return midBatch;
         }
 
         @Override
@@ -329,6 +370,7 @@ public final class RecordWatch {
           BridgeSourceRecord record = (BridgeSourceRecord) records.get(next++);
           previous = record;
           record.log = readsLogs ? tracking : null;
+          record.offsetRead = offsetRead;
           record.message().sent = record.progress();
           record.message().sending = true;
           if (followsRecords) {

@@ -59,6 +59,9 @@ final class RefusalSimulation {
   /** Whether Connect reports a drop only with a later record (CONNECT-15). */
   boolean transactional;
 
+  /** The records that the producer has not sent when it commits (CONNECT-36). */
+  Predicate<Attempt> leftBehind = attempt -> false;
+
   int batchSize = 50;
   int partitions = 1;
   int roundTrips;
@@ -200,11 +203,14 @@ final class RefusalSimulation {
   }
 
   private boolean roundTrip() throws InterruptedException {
-    handoff.pollBegins();
-    engine.step();
-    engine.step();
     List<SourceRecord> polled;
     try {
+      if (transactional) {
+        watch.check();
+      }
+      handoff.pollBegins();
+      engine.step();
+      engine.step();
       polled = Objects.requireNonNullElse(handoff.take(100, Duration.ZERO), List.of());
     } catch (ConnectException e) {
       failure = e;
@@ -222,6 +228,13 @@ final class RefusalSimulation {
       producer.clear();
     }
     boolean busy = !polled.isEmpty() || !producer.isEmpty();
+    if (transactional) {
+      for (List<Attempt> waiting : producer.values()) {
+        // Connect serializes the offsets for the commit (CONNECT-20).
+        var _ = Map.copyOf(waiting.getLast().record().sourceOffset());
+      }
+      producer.values().forEach(waiting -> waiting.removeIf(leftBehind));
+    }
     do {
       respond();
     } while (transactional && !producer.isEmpty());
@@ -229,7 +242,7 @@ final class RefusalSimulation {
       stop();
       return false;
     }
-    if (transactional) {
+    if (transactional && watch.transactionEnded(handoff.isAllReported())) {
       handoff.transactionEnded();
     }
     // The engine may hear of Kafka's responses before the next poll.
