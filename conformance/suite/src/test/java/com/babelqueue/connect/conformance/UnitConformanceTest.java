@@ -68,10 +68,11 @@ class UnitConformanceTest {
     runners.put("job_type", IdentityBlocks::decode);
     runners.put("extension_write", EnvelopeBlocks::extend);
     runners.put("encode_reject", EnvelopeBlocks::refuseToWrite);
-    runners.putAll(PoisonBlocks.runners(UnitConformanceTest::deadLetterOf));
+    runners.putAll(PoisonBlocks.runners(UnitConformanceTest::deadLetterOf, false));
     // This block is about the dead letter's format, so it also has bodies that are acceptable.
     runners.put(
-        "poison_dlq", PoisonBlocks.runners(body -> Optional.of(letterOf(body))).get("poison_dlq"));
+        "poison_dlq",
+        PoisonBlocks.runners(body -> Optional.of(letterOf(body)), false).get("poison_dlq"));
     runners.put("mesh", MeshBlock::event);
     runners.put("kafka.property_projection", KafkaProjectionBlock::project);
     runners.putAll(AttemptsBlocks.runners());

@@ -42,8 +42,7 @@ public enum MessageFormat {
           .low(
               "Accept nonconforming envelopes",
               "Whether to accept envelopes without trace_id, data or meta, or with an "
-                  + "unsupported meta.schema_version, as the BabelQueue SDKs' workers do. Like them, it "
-                  + "then refuses any envelope with an unpaired surrogate. The "
+                  + "unsupported meta.schema_version, as the BabelQueue SDKs' workers do. The "
                   + "body is delivered unchanged. This does not turn off the check of the schema "
                   + "version header. Transforms still treat such envelopes as invalid.");
 
@@ -52,7 +51,7 @@ public enum MessageFormat {
   public static EnvelopeScanner scanner(AbstractConfig config) {
     EnvelopeScanner scanner =
         new EnvelopeScanner(EnvelopeScanner.DEFAULT_MAX_DEPTH, EMPTY_LIST.of(config));
-    return NONCONFORMING.of(config) ? scanner.lenient().refusingUnpairedSurrogates() : scanner;
+    return NONCONFORMING.of(config) ? scanner.lenient() : scanner;
   }
 
   /** Reports each template variable that can never have a value in this format. */

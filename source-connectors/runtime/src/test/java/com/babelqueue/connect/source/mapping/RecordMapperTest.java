@@ -37,6 +37,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RecordMapperTest {
   private static final long NOW = TestEnvelopes.CREATED_AT + 60_000;
 
+  @ParameterizedTest
+  @ValueSource(strings = {"false", "true"})
+  void aTextThatWasCutWithinAnEmojiIsDelivered(String lenient) {
+    byte[] body = TestEnvelopes.with("{\"a\":\"\\ud83d\"}", 1).getBytes(StandardCharsets.UTF_8);
+
+    SourceRecord record =
+        produced(map(delivery(body).build(), "envelope.accept.nonconforming", lenient));
+
+    assertThat(record.topic()).isEqualTo("orders");
+  }
+
   @Test
   void theBodyIsTheValueByteForByte() {
     byte[] body =
@@ -376,7 +387,7 @@ class RecordMapperTest {
     return Deliveries.of("q", body, "handle", 1).messageId("id-1");
   }
 
-  private static RecordMapper mapper(String... settings) {
+  static RecordMapper mapper(String... settings) {
     return new RecordMapper(
         new TestSourceConfig(TestSourceConfig.settings(envelopesOnly(settings))),
         EngineWalk.BINDING,
