@@ -62,7 +62,7 @@ final class Loops {
     }
 
     boolean endsInSkip() {
-      return areOneBridge(sink, source);
+      return areOneBridge(sink, source) && from.equals(to);
     }
   }
 
@@ -183,10 +183,8 @@ final class Loops {
               + textOf(loop),
           "If no message can take this path, change nothing. Otherwise see docs/two-way-bridge.md.");
     }
-    List<ConnectorState> members =
-        loop.stream().flatMap(hop -> Stream.of(hop.sink(), hop.source())).toList();
-    boolean marked = members.stream().allMatch(member -> member.view().has(Keys.BRIDGE_NAME));
-    boolean filtered = members.stream().anyMatch(Loops::mayFilter);
+    boolean marked = areAllMarked(loop);
+    boolean filtered = members(loop).anyMatch(Loops::mayFilter);
     String effect =
         marked
             ? "Messages would return once to where they came from: "
@@ -201,6 +199,14 @@ final class Loops {
                 + " another queue or topic.")
         // In a ring of several bridges, the marks end the loop, and no name could end it sooner.
         .warningIf(filtered || (marked && loop.size() > 1));
+  }
+
+  private static Stream<ConnectorState> members(List<Hop> way) {
+    return way.stream().flatMap(hop -> Stream.of(hop.sink(), hop.source()));
+  }
+
+  private static boolean areAllMarked(List<Hop> way) {
+    return members(way).allMatch(member -> member.view().has(Keys.BRIDGE_NAME));
   }
 
   private static boolean mayFilter(ConnectorState connector) {
@@ -249,6 +255,10 @@ final class Loops {
       List<Hop> way = open.remove();
       Hop last = way.get(way.size() - 1);
       if (last.to().equals(first.from()) && !areOneBridge(last.source(), first.sink())) {
+        if (areOneBridge(last.sink(), last.source()) && areAllMarked(way)) {
+          // The mark still names the first topic, so the last source skips the message.
+          continue;
+        }
         return Optional.of(way);
       }
       if (reached.add(List.of(last.to(), last.source().setting(Keys.BRIDGE_NAME)))) {

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.connect.runtime.InternalSinkRecord;
@@ -20,6 +21,7 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A sink skips exactly the records that its bridge's source wrote, and marks its messages. */
 class SinkEchoTest {
@@ -100,6 +102,29 @@ class SinkEchoTest {
     assertThat(crossedBy(message, seen.split(" ", -1))).containsExactly("move");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"orders", "orders.return-to.out"})
+  void namesTheTopicThatTheMessageLeaves(String topic) {
+    TopicPartition partition = new TopicPartition(topic, 0);
+    SinkWalk walk = walk().open(partition);
+    walk.sender.mute = true;
+    walk.put(List.of(Records.raw(partition, 0, JOB)));
+
+    BridgeMark mark = markOf(walk.sender.open.remove().message());
+
+    assertThat(mark.mayHaveLeft("orders")).isTrue();
+    assertThat(mark.mayHaveLeft("shipping")).isFalse();
+  }
+
+  /** The record has left this topic before, and a mirror or an application has written it again. */
+  @ParameterizedTest
+  @CsvSource({"job, true", "earlier job, false"})
+  void aMirroredCopyGoesRoundOnlyOnce(String markedValue, boolean isSkipped) {
+    BridgeMark earlier = BridgeMark.parse(mark("move", "west", markedValue, 0)).leaving("orders");
+
+    assertThat(markOf(sent(earlier.text())).mayHaveLeft("west")).isEqualTo(isSkipped);
+  }
+
   @Test
   void withoutTheSettingARecordIsSentWithoutItsMark() {
     assertThat(sent(mark("move", "orders", "job", 0), "bridge.name", "").headers()).isEmpty();
@@ -126,7 +151,14 @@ class SinkEchoTest {
   }
 
   private static List<String> crossedBy(OutboundMessage message, String... destination) {
-    return BridgeMark.parse(NativeHeader.valueOf(message.headers(), BridgeMark.HEADER))
-        .crossedBy(Fingerprint.ofMessage(List.of(destination), false, JOB, "", ""));
+    return markOf(message)
+        .crossedBy(Fingerprint.ofMessage(List.of(destination), false, JOB, "", ""))
+        .stream()
+        .filter(step -> !step.startsWith("v2:"))
+        .toList();
+  }
+
+  private static BridgeMark markOf(OutboundMessage message) {
+    return BridgeMark.parse(NativeHeader.valueOf(message.headers(), BridgeMark.HEADER));
   }
 }

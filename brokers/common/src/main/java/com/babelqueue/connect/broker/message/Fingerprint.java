@@ -1,6 +1,7 @@
 package com.babelqueue.connect.broker.message;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +61,7 @@ public record Fingerprint(List<String> digests) {
             digest(type == null ? null : NativeText.of(type))));
   }
 
-  private static String digest(@Nullable String text) {
+  static String digest(@Nullable String text) {
     return text == null ? UNKNOWN : digest(ExactText.bytes(text));
   }
 
@@ -73,18 +74,19 @@ public record Fingerprint(List<String> digests) {
    * The destination alone proves nothing, so at least one part must be known to both.
    */
   boolean matches(Fingerprint other) {
-    if (digests.size() != other.digests.size() || !digests.get(0).equals(other.digests.get(0))) {
-      return false;
-    }
-    boolean compared = false;
-    for (int i = 1; i < digests.size(); i++) {
-      if (!digests.get(i).equals(UNKNOWN) && !other.digests.get(i).equals(UNKNOWN)) {
-        if (!digests.get(i).equals(other.digests.get(i))) {
-          return false;
-        }
-        compared = true;
-      }
-    }
-    return compared;
+    return !differsInContent(other)
+        && digests.get(0).equals(other.digests.get(0))
+        && partsKnownToBoth(other).findAny().isPresent();
+  }
+
+  /** Whether a part that both know differs, wherever the two messages were written. */
+  boolean differsInContent(Fingerprint other) {
+    return digests.size() != other.digests.size()
+        || partsKnownToBoth(other).anyMatch(i -> !digests.get(i).equals(other.digests.get(i)));
+  }
+
+  private IntStream partsKnownToBoth(Fingerprint other) {
+    return IntStream.range(1, digests.size())
+        .filter(i -> !digests.get(i).equals(UNKNOWN) && !other.digests.get(i).equals(UNKNOWN));
   }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TimeZone;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -93,6 +94,24 @@ public final class TransformChain {
    */
   public List<String> renamesOf(String topic, long timestamp) {
     return renamesBy(topic, (step, name) -> step.renamed(name, timestamp));
+  }
+
+  /**
+   * Returns a function from a topic to its name after all transforms. Its result is empty unless
+   * each transform that may change the topic is a RegexRouter without a predicate.
+   */
+  public Function<String, Optional<String>> finalTopics() {
+    List<Step> routers = steps.stream().filter(Step::mayChangeTopic).toList();
+    if (!routers.stream().allMatch(step -> step.alwaysRuns("RegexRouter"))) {
+      return topic -> Optional.empty();
+    }
+    return topic -> {
+      String name = topic;
+      for (Step router : routers) {
+        name = router.renamed(name).orElse(name);
+      }
+      return Optional.of(name);
+    };
   }
 
   private List<String> renamesBy(String topic, BiFunction<Step, String, Optional<String>> router) {

@@ -40,6 +40,22 @@ class BridgeMarkGoldenTest {
     assertThat(stored.crossedBy(message)).containsExactly("east", "west");
   }
 
+  @Test
+  void version2NamesTheTopicInAFormThatVersion1Reads() {
+    Fingerprint message = Fingerprint.ofMessage(ROUTE, false, BODY, "7", "paid");
+    golden.assertUnchanged(
+        "from a topic",
+        BridgeMark.HEADER
+            + "="
+            + BridgeMark.after(List.of("east"), "west", message).leaving("billing").text());
+    String stored = golden.get("from a topic").split("=", 2)[1];
+
+    assertThat(stored.replaceFirst(",v2:\\w+", ""))
+        .isEqualTo(golden.get("routed").split("=", 2)[1]);
+    assertThat(BridgeMark.parse(stored).mayHaveLeft("billing")).isTrue();
+    assertThat(BridgeMark.parse(stored).mayHaveLeft("shipping")).isFalse();
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"", "v1", "v1;", "v1;west", "v2;west;a;b;c"})
   void anotherVersionOrFormIsNoMark(String header) {

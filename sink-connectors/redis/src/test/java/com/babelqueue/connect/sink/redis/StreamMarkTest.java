@@ -31,7 +31,7 @@ class StreamMarkTest {
         sink("move").show(value, "redis.layout=" + layout, header).headers().get(BridgeMark.HEADER);
 
     Fingerprint echo = Fingerprint.ofMessage(List.of("jobs"), false, read.getBytes(UTF_8), "", "");
-    assertThat(BridgeMark.parse(mark).crossedBy(echo)).containsExactly("move");
+    assertThat(BridgeMark.parse(mark).crossedBy(echo)).startsWith("move");
   }
 
   @ParameterizedTest

@@ -1,6 +1,7 @@
 package com.babelqueue.connect.sink.mapping;
 
 import com.babelqueue.connect.broker.BoundedMap;
+import com.babelqueue.connect.broker.kafka.ReturnAddress;
 import com.babelqueue.connect.broker.message.BridgeMark;
 import com.babelqueue.connect.broker.message.Fingerprint;
 import com.babelqueue.connect.broker.message.MessageProperty;
@@ -44,10 +45,10 @@ final class SinkMarks {
 
   /** Whether this very record has crossed this sink's bridge already. */
   boolean isEcho(SinkRecord record) {
-    return !bridge.isEmpty() && crossedBy(record).contains(bridge);
+    return !bridge.isEmpty() && stepsOf(record).contains(bridge);
   }
 
-  private static List<String> crossedBy(SinkRecord record) {
+  private static List<String> stepsOf(SinkRecord record) {
     SinkRecord consumed = asConsumed(record);
     BridgeMark mark = markOf(consumed);
     if (mark == null) {
@@ -57,7 +58,7 @@ final class SinkMarks {
     if (mark == null) {
       return List.of();
     }
-    return mark.crossedBy(
+    return mark.inheritedBy(
         Fingerprint.ofRecord(
             record.originalTopic(),
             consumed.headers().lastWithName(ContractHeaders.REPLAY_BYPASS) != null,
@@ -109,8 +110,10 @@ final class SinkMarks {
             message.properties().get(MessageProperty.ID),
             // An envelope's sender takes the type from the body.
             type == null && message.isRaw() ? "" : type);
-    HeaderOverrides.put(
-        headers, BridgeMark.HEADER, BridgeMark.after(crossedBy(record), bridge, written).text());
+    BridgeMark mark =
+        BridgeMark.after(stepsOf(record), bridge, written)
+            .leaving(ReturnAddress.workTopicOf(record.originalTopic()));
+    HeaderOverrides.put(headers, BridgeMark.HEADER, mark.text());
     return builder.headers(headers).build();
   }
 

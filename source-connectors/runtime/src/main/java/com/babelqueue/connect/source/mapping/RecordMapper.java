@@ -24,7 +24,9 @@ import com.babelqueue.connect.source.watch.RecordOrigin;
 import java.time.Clock;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -55,6 +57,7 @@ public final class RecordMapper implements RecordOrigin {
   private final DeadLetters deadLetters;
   private final boolean hasTransforms;
   private final TransformChain chain;
+  private final Function<String, Optional<String>> finalTopics;
   private final RecordHeaders headers;
   private final SourceMarks marks;
   private final TopicChoice topics;
@@ -108,14 +111,25 @@ public final class RecordMapper implements RecordOrigin {
     this.scanner = MessageFormat.scanner(config);
     this.hasTransforms = config.hasTransforms();
     this.chain = ConnectorSettings.of(config).transforms();
-
+    this.finalTopics = chain.finalTopics();
     this.values = new RecordValues(config);
     this.deadLetters = new DeadLetters(config, headers, topics, values, timestampClock);
   }
 
-  /** Whether a sink of this source's bridge wrote the message, so that it needs no record. */
+  /** Whether the message came through this source's bridge from the topic of its own record. */
   public boolean isEcho(Delivery delivery) {
-    return marks.isEcho(delivery);
+    return marks.isEcho(delivery, this::finalTopic);
+  }
+
+  /** Returns the topic of the message's record after the transforms; empty if that is unknown. */
+  private Optional<String> finalTopic(Delivery delivery) {
+    String topic = topics.ofQueue(delivery);
+    if (topic.isEmpty()
+        && map(delivery) instanceof RecordMappingResult.Produce produce
+        && produce.poison() == null) {
+      topic = produce.record().topic();
+    }
+    return topic.isEmpty() ? Optional.empty() : finalTopics.apply(topic);
   }
 
   /** Maps any delivery; an exception caused by the message becomes a poison result. */

@@ -21,6 +21,8 @@ import com.babelqueue.connect.source.settings.HeaderFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
@@ -53,30 +55,38 @@ final class SourceMarks {
             && Converters.isUtf8(settings);
   }
 
-  /** Whether this very message has crossed this source's bridge already. */
-  boolean isEcho(Delivery delivery) {
-    return !bridge.isEmpty() && crossedBy(delivery).contains(bridge);
+  /**
+   * Whether this very message has crossed this source's bridge, and would return to a topic that it
+   * has left.
+   *
+   * @param topic the topic of the message's record. If that is unknown, any topic counts
+   */
+  boolean isEcho(Delivery delivery, Function<Delivery, Optional<String>> topic) {
+    BridgeMark mark = bridge.isEmpty() ? null : validMark(delivery);
+    return mark != null
+        && mark.steps().contains(bridge)
+        && topic.apply(delivery).map(mark::mayHaveLeft).orElse(true);
   }
 
-  private List<String> crossedBy(Delivery delivery) {
+  /** Returns the message's mark; null if it has none, or that of another message. */
+  private @Nullable BridgeMark validMark(Delivery delivery) {
     BridgeMark mark = BridgeMark.parse(NativeHeader.valueOf(delivery.headers(), BridgeMark.HEADER));
     if (mark == null) {
-      return List.of();
+      return null;
     }
     for (List<String> destination : destinationsOf(delivery)) {
-      List<String> crossed =
-          mark.crossedBy(
-              Fingerprint.ofMessage(
-                  destination,
-                  NativeHeader.valueOf(delivery.headers(), ContractHeaders.REPLAY_BYPASS) != null,
-                  delivery.body(),
-                  Objects.requireNonNullElse(delivery.properties().get(MessageProperty.ID), ""),
-                  Objects.requireNonNullElse(delivery.properties().get(MessageProperty.TYPE), "")));
-      if (!crossed.isEmpty()) {
-        return crossed;
+      Fingerprint read =
+          Fingerprint.ofMessage(
+              destination,
+              NativeHeader.valueOf(delivery.headers(), ContractHeaders.REPLAY_BYPASS) != null,
+              delivery.body(),
+              Objects.requireNonNullElse(delivery.properties().get(MessageProperty.ID), ""),
+              Objects.requireNonNullElse(delivery.properties().get(MessageProperty.TYPE), ""));
+      if (!mark.crossedBy(read).isEmpty()) {
+        return mark;
       }
     }
-    return List.of();
+    return null;
   }
 
   /** Returns each destination to which the message may have been sent. */
@@ -98,7 +108,7 @@ final class SourceMarks {
 
   /** Marks a message's record in place, and returns it. */
   SourceRecord mark(SourceRecord record, Delivery delivery) {
-    return bridge.isEmpty() ? record : mark(record, crossedBy(delivery));
+    return bridge.isEmpty() ? record : mark(record, validMark(delivery));
   }
 
   /**
@@ -109,11 +119,11 @@ final class SourceMarks {
     if (bridge.isEmpty()) {
       return copy;
     }
-    BridgeMark own = BridgeMark.parse(HeaderText.last(before.headers(), BridgeMark.HEADER));
-    return mark(copy, own == null ? List.of() : own.bridges());
+    return mark(copy, BridgeMark.parse(HeaderText.last(before.headers(), BridgeMark.HEADER)));
   }
 
-  private SourceRecord mark(SourceRecord record, List<String> earlier) {
+  private SourceRecord mark(SourceRecord record, @Nullable BridgeMark before) {
+    List<String> earlier = before == null ? List.of() : before.steps();
     Fingerprint written =
         Fingerprint.ofRecord(
             record.topic(),

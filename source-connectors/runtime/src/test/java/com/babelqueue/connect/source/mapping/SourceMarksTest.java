@@ -12,7 +12,6 @@ import com.babelqueue.connect.source.Deliveries;
 import com.babelqueue.connect.source.Delivery;
 import com.babelqueue.connect.source.DeliveryBuilder;
 import com.babelqueue.connect.source.TestEnvelopes;
-import com.babelqueue.connect.source.TestSourceConfig;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.header.ConnectHeaders;
@@ -62,6 +61,39 @@ class SourceMarksTest {
             .build();
 
     assertThat(marks("connector.class", "RabbitMqSource").isEcho(delivery)).isEqualTo(echo);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          true  | kafka.topic=billing
+          false | kafka.topic=shipping
+          false | kafka.topic=${queue}
+          true  | kafka.topic=${header.team} kafka.topic.allowed=billing
+          false | kafka.topic=to-${header.team} kafka.topic.allowed=to-*
+          true  | kafka.topic=${header.absent} kafka.topic.allowed=billing
+          true  | kafka.topic=raw transforms=r transforms.r.type=RegexRouter transforms.r.regex=raw transforms.r.replacement=billing
+          false | kafka.topic=billing transforms=r transforms.r.type=RegexRouter transforms.r.regex=.* transforms.r.replacement=shipping
+          true  | kafka.topic=raw transforms=r transforms.r.type=RegexRouter transforms.r.regex=raw transforms.r.replacement=x transforms.r.predicate=p
+          true  | kafka.topic=raw transforms=r transforms.r.type=TimestampRouter
+          true  | kafka.topic=raw transforms=r transforms.r.type=com.example.Anything
+          false | kafka.topic=shipping transforms=f transforms.f.type=Filter
+          """)
+  void anEchoWouldReturnToItsTopicOrToAnUnknownOne(boolean echo, String settings) {
+    BridgeMark sent = BridgeMark.parse(mark("move", "q").value()).leaving("billing");
+    NativeHeader team = new NativeHeader("team", "billing");
+    RecordMapper source = marks(settings.split("[ =]", -1));
+
+    assertThat(
+            source.isEcho(
+                delivery("q", BODY, new NativeHeader(BridgeMark.HEADER, sent.text()), team)
+                    .build()))
+        .isEqualTo(echo);
+    assertThat(source.isEcho(delivery("q", BODY, mark("move", "q"), team).build()))
+        .as("with a mark of version 1")
+        .isTrue();
   }
 
   @Test
@@ -163,8 +195,8 @@ class SourceMarksTest {
         .toArray(String[]::new);
   }
 
-  private static SourceMarks marks(String... settings) {
-    return new SourceMarks(new TestSourceConfig(TestSourceConfig.settings(named(settings))));
+  private static RecordMapper marks(String... settings) {
+    return RecordMapperTest.mapper(named(settings));
   }
 
   private static SourceRecord record(Delivery delivery, String... settings) {
