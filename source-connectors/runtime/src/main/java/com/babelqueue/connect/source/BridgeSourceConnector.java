@@ -282,7 +282,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
    */
   private Config withDepth(Config checked, SourceConfig parsed) {
     List<ConfigValue> values = new CopyOnWriteArrayList<>(checked.configValues());
-    if (ConnectionKeys.VALIDATE_CONNECTION.of(parsed)) {
+    if (SettingsValidation.mayConnect(parsed)) {
       ConnectionCheck.run(
           () -> {
             long total = QueueDepths.total(this::depthCheck, parsed);
@@ -315,7 +315,7 @@ public abstract class BridgeSourceConnector extends SourceConnector {
     } catch (ConfigException e) {
       return;
     }
-    if (ConnectionKeys.VALIDATE_CONNECTION.of(parsed)) {
+    if (SettingsValidation.mayConnect(parsed)) {
       // If the listing fails, the error gets no recommendations.
       ConnectionCheck.run(
           () ->

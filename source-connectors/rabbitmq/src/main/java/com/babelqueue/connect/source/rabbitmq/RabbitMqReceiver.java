@@ -10,8 +10,10 @@ import com.babelqueue.connect.source.Receiver;
 import com.babelqueue.connect.source.SourceConfig;
 import com.babelqueue.connect.source.flow.CreditAllocator;
 import com.babelqueue.connect.source.flow.CreditTerms;
+import com.rabbitmq.client.ShutdownSignalException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -135,10 +137,20 @@ final class RabbitMqReceiver extends PushReceiver<RabbitMqSourceConfig, String, 
     last = opened;
     QueueSafetyCheck queues =
         new QueueSafetyCheck(config, connections.failures(), opened.connection());
+    ShutdownSignalException ended =
+        previous == null ? null : previous.connection().getCloseReason();
+    Optional<BrokerException> down =
+        DownQueues.find(
+            config,
+            UndeliverableMessages.isCrash(ended) ? inspected.with(QueueTraits::quorum) : List.of());
     undeliverable.check(
-        previous == null ? null : previous.connection().getCloseReason(),
+        ended,
         inspected.droppingLimits(),
+        down.isPresent(),
         () -> inspected.with(queue -> !queue.limit().drops()).stream().anyMatch(queues::crashes));
+    if (down.isPresent()) {
+      throw down.get();
+    }
     if (previous != null) {
       opened.awaitRequeued(previous.overflowedQueues(), REQUEUE_WAIT);
     }

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
@@ -74,6 +75,16 @@ public final class RabbitMqSourceConnector extends BridgeSourceConnector {
             inspection.run(config.queues());
           }
         });
+  }
+
+  /** The connection test opens no consumer, and so passes for a queue that is down. */
+  @Override
+  protected void probeQueues(SourceConfig parsed) throws BrokerException {
+    tryConnection(parsed);
+    Optional<BrokerException> down = DownQueues.find((RabbitMqSourceConfig) parsed, List.of());
+    if (down.isPresent()) {
+      throw down.get();
+    }
   }
 
   @Override

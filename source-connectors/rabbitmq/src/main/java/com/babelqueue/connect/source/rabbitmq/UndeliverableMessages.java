@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * 1.0 message with a {@code uuid} or {@code char} property crashes the channel to which it is
  * delivered, and each crash uses up one of its deliveries.
  *
- * <p>A crash closes the connection with {@code INTERNAL_ERROR} and no further text. A quorum that
- * times out gives the same code with a description, and stays an outage. Owned by the engine's
- * thread.
+ * <p>A crash closes the connection with {@code INTERNAL_ERROR} and no further text. So does
+ * {@linkplain DownQueues a queue that is down} on older brokers, which stays an outage. Owned by
+ * the engine's thread.
  */
 final class UndeliverableMessages {
   /** The crashes that fail the task, unless a queue's delivery limit is lower. */
@@ -59,12 +59,15 @@ final class UndeliverableMessages {
    *
    * @param ended why the previous connection has closed; null if there was none
    * @param limits the delivery limit of each queue that drops messages at that limit
+   * @param queueIsDown whether an outage explains a crash. The crash still counts, since it may
+   *     have used up a delivery
    * @param anotherQueueCrashes tries the task's other queues, on which that drops no message
    * @throws org.apache.kafka.connect.errors.ConnectException if it may not
    */
   void check(
       @Nullable ShutdownSignalException ended,
       Map<String, Integer> limits,
+      boolean queueIsDown,
       BooleanSupplier anotherQueueCrashes) {
     long now = ticker.getAsLong();
     if (now - connectedAt >= SERIES_GAP.toNanos()) {
@@ -78,7 +81,7 @@ final class UndeliverableMessages {
     int limit = Collections.min(limits.values());
     if (ended == null) {
       resume(limit, limits.keySet());
-    } else if (isCrash(ended) && ++crashes >= allowedCrashes(limit)) {
+    } else if (isCrash(ended) && ++crashes >= allowedCrashes(limit) && !queueIsDown) {
       harmless = anotherQueueCrashes.getAsBoolean();
       if (!harmless) {
         STOPS.put(task, new Stop(settingsHash, crashes));
@@ -123,7 +126,8 @@ final class UndeliverableMessages {
         ("Task %s stops, since RabbitMQ keeps closing its connection with INTERNAL_ERROR, and would"
                 + " drop messages of %s at the delivery limit. The usual cause is a message that was"
                 + " published over AMQP 1.0 with a uuid or char property, which RabbitMQ cannot"
-                + " deliver over AMQP 0-9-1. If the queue has a dead-letter exchange, or once it has"
+                + " deliver over AMQP 0-9-1. A quorum queue whose members keep going down has the same"
+                + " effect; RabbitMQ's log has the cause. If the queue has a dead-letter exchange, or once it has"
                 + " one, set %s=true. Or remove the message with an AMQP 1.0 client, and %s")
             .formatted(
                 task,

@@ -22,6 +22,7 @@ class UndeliverableMessagesTest {
   private Map<String, Integer> limits = Map.of("orders", 20);
   private String topic = "orders";
   private boolean anotherQueueCrashes;
+  private boolean queueIsDown;
   private long now;
   private Duration pause = Duration.ofSeconds(1);
 
@@ -60,7 +61,7 @@ class UndeliverableMessagesTest {
     int crashes = IntStream.range(0, 30).map(run -> lossesUntilFailure(CRASH)).sum();
 
     assertThat(crashes).isEqualTo(10);
-    assertThatThrownBy(() -> task().check(null, limits, () -> anotherQueueCrashes))
+    assertThatThrownBy(() -> task().check(null, limits, false, () -> anotherQueueCrashes))
         .hasMessageContainingAll("queue orders", "uuid", "rabbitmq.dead.letters.by.policy=true");
     topic = "other";
     assertThat(lossesUntilFailure(CRASH)).isOne();
@@ -83,6 +84,13 @@ class UndeliverableMessagesTest {
     assertThat(lossesUntilFailure(CRASH)).isEqualTo(NEVER);
   }
 
+  @Test
+  void aQueueThatIsDownFailsNothing() {
+    queueIsDown = true;
+
+    assertThat(lossesUntilFailure(CRASH)).isEqualTo(NEVER);
+  }
+
   /** Starts a task, whose connections the broker then closes with this text. */
   private int lossesUntilFailure(String text) {
     UndeliverableMessages task = task();
@@ -93,6 +101,7 @@ class UndeliverableMessagesTest {
         task.check(
             losses == 0 ? null : new ShutdownSignalException(true, false, close, null),
             limits,
+            queueIsDown,
             () -> anotherQueueCrashes);
       } catch (ConnectException e) {
         return losses;

@@ -3,6 +3,7 @@ package com.babelqueue.connect.testbroker.rabbitmq;
 import com.babelqueue.connect.harness.Await;
 import com.babelqueue.connect.harness.InstalledServers;
 import com.babelqueue.connect.harness.TlsListener;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,8 +12,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * Three nodes of the current RabbitMQ with default settings, numbered from 0. At most one may be
- * down at a time. One test thread.
+ * Three RabbitMQ nodes with default settings, numbered from 0. At most one may be down at a time.
+ * One test thread.
  */
 public final class RabbitMqCluster implements AutoCloseable {
   /** How many nodes it has. */
@@ -24,13 +25,22 @@ public final class RabbitMqCluster implements AutoCloseable {
 
   private RabbitMqCluster() {}
 
-  /** Starts one; aborts the tests where the current RabbitMQ is not installed. */
+  /** Starts one of the current RabbitMQ; aborts the tests where that is not installed. */
   public static RabbitMqCluster start() {
     Assumptions.assumeTrue(
         InstalledServers.folder("rabbitmq-server").isPresent(), RabbitMqInstallation.missing());
+    return start(RabbitMqInstallation.preferred().orElseThrow());
+  }
+
+  /** Starts one of the conda-forge package that is installed in a folder. */
+  public static RabbitMqCluster start(Path folder) {
+    return start(RabbitMqInstallation.ofConda(folder));
+  }
+
+  private static RabbitMqCluster start(RabbitMqInstallation installation) {
     RabbitMqCluster cluster = new RabbitMqCluster();
     try {
-      cluster.form(RabbitMqInstallation.preferred().orElseThrow());
+      cluster.form(installation);
       return cluster;
     } catch (RuntimeException e) {
       cluster.close();
