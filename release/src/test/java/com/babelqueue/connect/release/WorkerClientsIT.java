@@ -103,8 +103,11 @@ class WorkerClientsIT {
   }
 
   @AfterEach
-  void deleteConnectors() {
+  void deleteConnectors() throws IOException {
     WORKERS.values().forEach(worker -> worker.rest().connectors().forEach(worker.rest()::delete));
+    for (var worker : WORKERS.values()) {
+      assertThat(worker.logged("know the internals")).isEmpty();
+    }
   }
 
   @AfterAll

@@ -38,7 +38,7 @@ class ArrowsTest {
   private static final String NAMING_A_BROKER =
       """
       # Stored names, on which the digests in offsets depend.
-      MessageContent 6
+      MessageContent 7
       # The contract's attempts and version headers.
       AttemptsRule 10
       ReconcileAttempts 6
@@ -247,9 +247,6 @@ class ArrowsTest {
         // It runs on the Kafka in the command line's own jar, and never on a worker's.
         .that()
         .doNotHaveFullyQualifiedName("com.babelqueue.connect.cli.connector.KafkaDefinitions")
-        // It catches each LinkageError, and CommittedReadsIT runs it on each stock worker.
-        .and()
-        .doNotHaveFullyQualifiedName("com.babelqueue.connect.broker.kafka.internal.TaskConsumer")
         .should(
             condition(
                 "use only Kafka packages that are public in 3.7 and in 4.x",

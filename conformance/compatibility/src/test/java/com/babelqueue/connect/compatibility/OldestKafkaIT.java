@@ -61,16 +61,19 @@ class OldestKafkaIT {
   }
 
   private static Stream<String> missing(ClassModel type, ClassPath oldest, ClassPath newest) {
-    Stream<String> classes =
-        entries(type, Utf8Entry.class)
-            .flatMap(text -> KAFKA_CLASS.matcher(text).results().map(MatchResult::group))
-            .filter(name -> oldest.find(name).isEmpty());
+    Stream<String> classes = kafkaClassesOf(type).filter(name -> oldest.find(name).isEmpty());
     Stream<String> members =
         Stream.concat(used(type), uncalled(type, oldest).stream())
             .filter(member -> newest.declarer(member).orElse("").startsWith(KAFKA))
             .filter(member -> oldest.declarer(member).isEmpty())
             .map(member -> member.owner() + "." + member.name());
     return Stream.concat(classes, members);
+  }
+
+  /** The classes of Kafka that a class file names, also within descriptors. */
+  static Stream<String> kafkaClassesOf(ClassModel type) {
+    return entries(type, Utf8Entry.class)
+        .flatMap(text -> KAFKA_CLASS.matcher(text).results().map(MatchResult::group));
   }
 
   private static Stream<Reference> used(ClassModel type) {

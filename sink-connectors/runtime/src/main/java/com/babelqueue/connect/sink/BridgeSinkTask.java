@@ -84,7 +84,7 @@ public abstract class BridgeSinkTask extends SinkTask {
     SinkConfig config = configure(props);
     config.rotateCredentialsFrom(props, () -> context.configs());
     String task = "Task " + TaskSettings.name(config);
-    WorkerClients.refuseLossySettings(context, task);
+    WorkerClients.check(context, props, task);
     CommittedReads.enforce(
         context,
         props,

@@ -23,7 +23,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BootstrapCheck {
   private static final String PROTOCOL =
-      KafkaSettings.CLIENT_PREFIX + CommonClientConfigs.SECURITY_PROTOCOL_CONFIG;
+      KafkaSettings.CLIENT_PREFIX + AdminClientConfig.SECURITY_PROTOCOL_CONFIG;
 
   private static final Pattern ADDRESS = Pattern.compile("(?:.*://)?\\[?([\\w%.:-]*)]?:(\\d{1,5})");
 
@@ -70,7 +70,7 @@ final class BootstrapCheck {
     this.config = config;
     this.limit = limit;
     protocol =
-        String.valueOf(config.get(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG))
+        String.valueOf(config.get(AdminClientConfig.SECURITY_PROTOCOL_CONFIG))
             .toUpperCase(Locale.ROOT);
     tls = protocol.endsWith("SSL") ? new KafkaTls(config) : null;
   }
@@ -177,7 +177,7 @@ final class BootstrapCheck {
   }
 
   private String certifiedName(Socket plain, String address) {
-    return String.valueOf(config.get(CommonClientConfigs.CLIENT_DNS_LOOKUP_CONFIG))
+    return String.valueOf(config.get(AdminClientConfig.CLIENT_DNS_LOOKUP_CONFIG))
             .contains("canonical")
         ? plain.getInetAddress().getCanonicalHostName()
         : host(address);

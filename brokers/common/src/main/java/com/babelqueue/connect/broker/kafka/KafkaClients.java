@@ -11,7 +11,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.security.auth.login.Configuration;
-import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigDef;
@@ -27,7 +26,7 @@ final class KafkaClients {
   /** How long a task or a validation waits for Kafka's response. */
   static final Duration LIMIT = Duration.ofSeconds(4);
 
-  private static final String SERVERS = CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG;
+  private static final String SERVERS = AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG;
   private static final Pattern INVALID =
       Pattern.compile("(?s)Invalid value .* for configuration ([a-z0-9.]+)");
 

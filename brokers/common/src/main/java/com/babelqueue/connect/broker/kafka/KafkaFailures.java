@@ -9,7 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthenticationException;
@@ -89,7 +89,7 @@ final class KafkaFailures {
       case UNTRUSTED -> SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG;
       case OTHER_HOST -> SslConfigs.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG;
       case CLIENT_CERTIFICATE -> SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG;
-      case PROTOCOL, NO_TLS -> CommonClientConfigs.SECURITY_PROTOCOL_CONFIG;
+      case PROTOCOL, NO_TLS -> AdminClientConfig.SECURITY_PROTOCOL_CONFIG;
     };
   }
 }

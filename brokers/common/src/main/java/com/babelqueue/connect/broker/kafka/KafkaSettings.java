@@ -16,7 +16,6 @@ import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -174,7 +173,12 @@ public final class KafkaSettings {
 
   /** Whether the address is that of Azure Event Hubs, whose limits cannot be queried. */
   public boolean isEventHubs() {
-    return EVENT_HUBS.matcher(config.getString(BOOTSTRAP_SERVERS)).find();
+    return isEventHubs(config.getString(BOOTSTRAP_SERVERS));
+  }
+
+  /** Whether an address of Kafka's brokers is that of Azure Event Hubs. */
+  public static boolean isEventHubs(String address) {
+    return EVENT_HUBS.matcher(address).find();
   }
 
   public boolean isPresent() {
@@ -209,7 +213,7 @@ public final class KafkaSettings {
           .findFirst()
           .ifPresent(name ->
               problems.accept(
-                  CLIENT_PREFIX + CommonClientConfigs.SECURITY_PROTOCOL_CONFIG,
+                  CLIENT_PREFIX + AdminClientConfig.SECURITY_PROTOCOL_CONFIG,
                   "must be SSL or SASL_SSL: otherwise "
                       + CLIENT_PREFIX
                       + name
@@ -218,7 +222,7 @@ public final class KafkaSettings {
   }
 
   private boolean isEncrypted() {
-    return String.valueOf(clientSettings().get(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG))
+    return String.valueOf(clientSettings().get(AdminClientConfig.SECURITY_PROTOCOL_CONFIG))
         .strip()
         .toUpperCase(Locale.ROOT)
         .endsWith("SSL");
@@ -227,11 +231,10 @@ public final class KafkaSettings {
   /** The properties of an admin client, which are also the base for producers and consumers. */
   Map<String, Object> adminProperties(String clientId) {
     Map<String, Object> properties = clientSettings();
-    properties.put(
-        CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, config.getString(BOOTSTRAP_SERVERS));
-    properties.put(CommonClientConfigs.CLIENT_ID_CONFIG, clientId);
-    properties.putIfAbsent(CommonClientConfigs.SEND_BUFFER_CONFIG, GROWING_BUFFER);
-    properties.putIfAbsent(CommonClientConfigs.RECEIVE_BUFFER_CONFIG, GROWING_BUFFER);
+    properties.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, config.getString(BOOTSTRAP_SERVERS));
+    properties.put(AdminClientConfig.CLIENT_ID_CONFIG, clientId);
+    properties.putIfAbsent(AdminClientConfig.SEND_BUFFER_CONFIG, GROWING_BUFFER);
+    properties.putIfAbsent(AdminClientConfig.RECEIVE_BUFFER_CONFIG, GROWING_BUFFER);
     return properties;
   }
 

@@ -65,7 +65,7 @@ public final class ReinjectSinkTask extends SinkTask {
     config.rotateCredentialsFrom(props, () -> context.configs());
     String task = "Task " + config.taskId() + " of " + config.connectorName();
     boolean retries = config.mode() == ReinjectConfig.Mode.RETRY;
-    WorkerClients.refuseLossySettings(context, task);
+    WorkerClients.check(context, props, task);
     new StartOffsets(task, context, props).readAllFromBeginning();
     // A failed re-injector would strand the records that sinks go on parking.
     CommittedReads.enforce(

@@ -2,10 +2,12 @@ package com.babelqueue.connect.broker.kafka.internal;
 
 import com.babelqueue.connect.logging.EscapingLogger;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
-/** Accesses the private fields of a worker's objects. Stateless. */
+/** Accesses the private members of a worker's objects by name. Stateless. */
 final class PrivateFields {
   private static final EscapingLogger LOG = EscapingLogger.of(PrivateFields.class);
 
@@ -21,7 +23,11 @@ final class PrivateFields {
   }
 
   static Field field(Object owner, String name) throws NoSuchFieldException {
-    for (Class<?> type = owner.getClass(); type != null; type = type.getSuperclass()) {
+    return fieldOf(owner.getClass(), name);
+  }
+
+  static Field fieldOf(Class<?> owner, String name) throws NoSuchFieldException {
+    for (Class<?> type = owner; type != null; type = type.getSuperclass()) {
       for (Field field : type.getDeclaredFields()) {
         if (field.getName().equals(name)) {
           field.setAccessible(true);
@@ -29,7 +35,21 @@ final class PrivateFields {
         }
       }
     }
-    throw new NoSuchFieldException(owner.getClass().getName() + "." + name);
+    throw new NoSuchFieldException(owner.getName() + "." + name);
+  }
+
+  static Method method(Object owner, String name, Class<?>... parameters)
+      throws NoSuchMethodException {
+    for (Class<?> type = owner.getClass(); type != null; type = type.getSuperclass()) {
+      for (Method method : type.getDeclaredMethods()) {
+        if (method.getName().equals(name)
+            && Arrays.equals(method.getParameterTypes(), parameters)) {
+          method.setAccessible(true);
+          return method;
+        }
+      }
+    }
+    throw new NoSuchMethodException(owner.getClass().getName() + "." + name);
   }
 
   /** Returns the result of an access; empty if it fails, as where a worker's internals differ. */

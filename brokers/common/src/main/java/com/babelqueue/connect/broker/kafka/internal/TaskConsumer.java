@@ -3,27 +3,27 @@ package com.babelqueue.connect.broker.kafka.internal;
 import static com.babelqueue.connect.broker.kafka.internal.PrivateFields.attempt;
 import static com.babelqueue.connect.broker.kafka.internal.PrivateFields.field;
 import static com.babelqueue.connect.broker.kafka.internal.PrivateFields.follow;
+import static com.babelqueue.connect.broker.kafka.internal.PrivateFields.method;
 import static org.apache.kafka.common.IsolationLevel.READ_COMMITTED;
-import static org.apache.kafka.common.IsolationLevel.READ_UNCOMMITTED;
 
 import java.lang.reflect.Field;
-import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.clients.Metadata;
+import java.util.concurrent.Callable;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.consumer.internals.SubscriptionState;
+import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.connect.sink.SinkTaskContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The consumer with which Connect reads a sink task's records, which Connect's API hides
@@ -36,6 +36,7 @@ public final class TaskConsumer {
 
   private static final String LEVEL = "isolationLevel";
 
+  private static final String STATE = "subscriptions";
   private static final String RESET = "defaultResetStrategy";
 
   /** The offsets of the last poll, which Connect may commit once {@code put} has returned. */
@@ -61,6 +62,9 @@ public final class TaskConsumer {
 
   private final SinkTaskContext context;
 
+  /** Null until it is first needed. */
+  private @Nullable Subscriptions subscriptions;
+
   /**
    * The consumer's position in a partition.
    *
@@ -74,10 +78,43 @@ public final class TaskConsumer {
     this.context = context;
   }
 
+  /**
+   * Says what a task cannot do on this worker, since an internal is missing. Leaves out the
+   * isolation level and the cluster id, whose callers have warnings of their own.
+   *
+   * @return phrases that continue "The task cannot"
+   */
+  public List<String> lostAbilities() {
+    List<String> lost = new ArrayList<>();
+    if (autoCommit().isEmpty()) {
+      lost.add("refuse a worker's consumer.enable.auto.commit=true, which loses records");
+    }
+    if (lacks(this::earliest)) {
+      lost.add(
+          "read past a worker's consumer.auto.offset.reset=latest, which skips retries, dead"
+              + " letters, and the records that remain after retention");
+    }
+    boolean blind = lacks(this::subscriptions);
+    if (blind || lacks(this::polled)) {
+      lost.add("report the records that retention deleted, or continue at the oldest one left");
+    }
+    if (blind) {
+      lost.add("report an open transaction that blocks a partition");
+    }
+    return lost;
+  }
+
+  private static boolean lacks(Callable<Object> internal) {
+    return attempt(() -> Optional.of(internal.call())).isEmpty();
+  }
+
   /** Returns the cluster id, after the first record was read. It is empty if Kafka has no id. */
   public Optional<String> clusterId() {
-    return attempt(() ->
-        Optional.ofNullable(((Metadata) part("metadata")).fetch().clusterResource().clusterId()));
+    return attempt(() -> {
+      Object metadata = part("metadata");
+      Cluster cluster = (Cluster) method(metadata, "fetch").invoke(metadata);
+      return Optional.ofNullable(cluster.clusterResource().clusterId());
+    });
   }
 
   public Optional<IsolationLevel> isolationLevel() {
@@ -133,34 +170,17 @@ public final class TaskConsumer {
    * of the last fetch. Paused partitions are left out, since they are not fetched.
    */
   public Map<TopicPartition, Long> openTransactions() {
-    return attempt(() -> Optional.of(openTransactions(subscriptions()))).orElse(Map.of());
-  }
-
-  private static Map<TopicPartition, Long> openTransactions(SubscriptionState state) {
-    Map<TopicPartition, Long> open = new HashMap<>();
-    // The state's own lock keeps the consumer's network thread from changing the assignment.
-    synchronized (state) {
-      for (TopicPartition partition : state.assignedPartitions()) {
-        Long stable = state.partitionEndOffset(partition, READ_COMMITTED);
-        Long end = state.partitionEndOffset(partition, READ_UNCOMMITTED);
-        if (stable != null
-            && end != null
-            && !state.isPaused(partition)
-            && state.hasValidPosition(partition)) {
-          long position = state.position(partition).offset;
-          if (stable <= position && position < end) {
-            open.put(partition, stable);
-          }
-        }
-      }
-    }
-    return open;
+    return attempt(() -> Optional.of(subscriptions().openTransactions())).orElse(Map.of());
   }
 
   /** Whether the consumer is known to have {@code enable.auto.commit=true}. */
   public boolean commitsAutomatically() {
+    return autoCommit().orElse(false);
+  }
+
+  private Optional<Boolean> autoCommit() {
     // With group.protocol=classic, the setting is the coordinator's.
-    return flag("coordinator.autoCommitEnabled").or(() -> flag("autoCommitEnabled")).orElse(false);
+    return flag("coordinator.autoCommitEnabled").or(() -> flag("autoCommitEnabled"));
   }
 
   private Optional<Boolean> flag(String path) {
@@ -169,8 +189,7 @@ public final class TaskConsumer {
 
   /** Whether the consumer is known to have another {@code auto.offset.reset} than earliest. */
   public boolean resetsPastBeginning() {
-    return attempt(() -> Optional.of(!earliest().equals(follow(subscriptions(), RESET))))
-        .orElse(false);
+    return attempt(() -> Optional.of(!earliest().equals(follow(part(STATE), RESET)))).orElse(false);
   }
 
   /**
@@ -181,7 +200,7 @@ public final class TaskConsumer {
   public boolean resetToBeginning() {
     return attempt(
             () -> {
-              field(subscriptions(), RESET).set(subscriptions(), earliest());
+              field(part(STATE), RESET).set(part(STATE), earliest());
               return Optional.of(!resetsPastBeginning());
             })
         .orElse(false);
@@ -189,7 +208,7 @@ public final class TaskConsumer {
 
   /** Returns the strategy's constant, whose type changed with Kafka 4.0. */
   private Object earliest() throws ReflectiveOperationException {
-    return field(subscriptions(), RESET).getType().getField("EARLIEST").get(null);
+    return field(part(STATE), RESET).getType().getField("EARLIEST").get(null);
   }
 
   /**
@@ -226,30 +245,8 @@ public final class TaskConsumer {
 
   /** Returns the position in those of the partitions that have one. Sends no request. */
   public Map<TopicPartition, Position> positions(Collection<TopicPartition> partitions) {
-    return attempt(() -> Optional.of(positions(subscriptions(), partitions))).orElse(Map.of());
-  }
-
-  private Map<TopicPartition, Position> positions(
-      SubscriptionState state, Collection<TopicPartition> partitions)
-      throws ReflectiveOperationException {
-    Method lead = SubscriptionState.class.getDeclaredMethod("partitionLead", TopicPartition.class);
-    lead.setAccessible(true);
-    Set<TopicPartition> polled = polled().keySet();
-    Map<TopicPartition, Position> positions = new HashMap<>();
-    synchronized (state) {
-      for (TopicPartition partition : partitions) {
-        if (state.hasValidPosition(partition)) {
-          long offset = state.position(partition).offset;
-          long logStart = lead.invoke(state, partition) instanceof Long known ? offset - known : -1;
-          // Only a fetched position has a leader epoch. A Kafka-compatible service may send none.
-          boolean fetched =
-              polled.contains(partition)
-                  || ((Optional<?>) follow(state.position(partition), "offsetEpoch")).isPresent();
-          positions.put(partition, new Position(offset, logStart, fetched));
-        }
-      }
-    }
-    return positions;
+    return attempt(() -> Optional.of(subscriptions().positions(partitions, polled().keySet())))
+        .orElse(Map.of());
   }
 
   /**
@@ -268,8 +265,11 @@ public final class TaskConsumer {
     return (Map<TopicPartition, OffsetAndMetadata>) follow(context, POLLED);
   }
 
-  private SubscriptionState subscriptions() throws ReflectiveOperationException {
-    return (SubscriptionState) part("subscriptions");
+  private Subscriptions subscriptions() throws ReflectiveOperationException {
+    if (subscriptions == null) {
+      subscriptions = new Subscriptions(part(STATE));
+    }
+    return subscriptions;
   }
 
   private Object part(String path) throws ReflectiveOperationException {
