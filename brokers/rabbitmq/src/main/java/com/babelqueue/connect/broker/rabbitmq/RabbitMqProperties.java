@@ -71,7 +71,7 @@ public final class RabbitMqProperties {
   public static MessageProperties.Builder read(BasicProperties properties) {
     Integer mode = properties.getDeliveryMode();
     String expiration = properties.getExpiration();
-    // A timestamp too large for a Date is read as a number, and carried in a header.
+    // A timestamp that is not in seconds is read as a number, and carried in a header.
     Object time =
         BinaryStrings.of(
             properties, BinaryStrings.TIMESTAMP, RabbitMqHeaders.plain(properties.getTimestamp()));

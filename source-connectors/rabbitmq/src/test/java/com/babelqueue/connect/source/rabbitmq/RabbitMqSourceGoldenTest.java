@@ -20,7 +20,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The digests and the metadata of messages that RabbitMQ's Java client publishes. */
 class RabbitMqSourceGoldenTest extends ReceiverFixture {
   private static final List<String> SAMPLES =
-      List.of("rabbitmq, body only", "rabbitmq, every property", "rabbitmq, binary id and name");
+      List.of(
+          "rabbitmq, body only",
+          "rabbitmq, every property",
+          "rabbitmq, binary id and name",
+          "rabbitmq, timestamp in milliseconds");
 
   private static final Date SENT = Date.from(Instant.parse("2026-01-01T00:00:00Z"));
 
@@ -61,6 +65,8 @@ class RabbitMqSourceGoldenTest extends ReceiverFixture {
     publish(null, "tick");
     publish(everyProperty(), "{\"order\":7}");
     publish(binaryIdAndHeaderName(), "binary");
+    Date milliseconds = Date.from(Instant.ofEpochSecond(SENT.getTime()));
+    publish(new BasicProperties.Builder().timestamp(milliseconds).build(), "Date.now()");
   }
 
   private static BasicProperties everyProperty() {

@@ -9,6 +9,7 @@ import com.babelqueue.connect.broker.model.dialect.ServiceBusDialect;
 import com.babelqueue.connect.source.Delivery;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -61,6 +62,9 @@ final class MessageContent {
           MessageProperty.REPLY_TO_GROUP,
           MessageProperty.TO);
 
+  private static final String TIMESTAMP = "rabbitmq.timestamp";
+  private static final String RAW_TIMESTAMP = "mq_raw_timestamp";
+
   private final MessageDigest digest;
   private final ByteBuffer prefix = ByteBuffer.allocate(1 + Integer.BYTES);
 
@@ -91,7 +95,7 @@ final class MessageContent {
       }
     }
     for (NativeHeader header : delivery.typedHeaders()) {
-      if (header.value() instanceof LabeledValue labeled) {
+      if (header.value() instanceof LabeledValue labeled && !isDigestedAsDate(header)) {
         parts.add(List.of(header.name(), labeled.label()));
       }
     }
@@ -110,12 +114,34 @@ final class MessageContent {
       List<NativeHeader> headers, Set<String> omitted) {
     List<@Nullable Object> items = new ArrayList<>(2 * headers.size());
     for (NativeHeader header : headers) {
-      if (!PER_DELIVERY_HEADERS.contains(header.name()) && !omitted.contains(header.name())) {
+      if (!PER_DELIVERY_HEADERS.contains(header.name())
+          && !omitted.contains(header.name())
+          && !isDigestedAsDate(header)) {
+        Instant date = header.name().equals(TIMESTAMP) ? asDate(header.value()) : null;
         items.add(header.name());
-        items.add(header.value());
+        items.add(date == null ? header.value() : date);
       }
     }
     return items;
+  }
+
+  private static boolean isDigestedAsDate(NativeHeader header) {
+    return header.name().equals(RAW_TIMESTAMP)
+        && header.value() instanceof LabeledValue
+        && asDate(header.value()) != null;
+  }
+
+  /**
+   * Returns a raw timestamp as the stored digests have it: as a date in the metadata and without a
+   * header, if its milliseconds fit into a long. Null for any other value.
+   */
+  private static @Nullable Instant asDate(@Nullable Object value) {
+    Object number = value instanceof LabeledValue labeled ? labeled.value() : value;
+    return number instanceof Long seconds
+            && seconds >= Long.MIN_VALUE / 1000
+            && seconds <= Long.MAX_VALUE / 1000
+        ? Instant.ofEpochSecond(seconds)
+        : null;
   }
 
   private void add(@Nullable Object value) {

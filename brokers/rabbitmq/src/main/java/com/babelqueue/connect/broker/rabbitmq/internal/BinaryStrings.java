@@ -45,12 +45,12 @@ public final class BinaryStrings {
   public static final String APP_ID = "app.id";
 
   /**
-   * The field of {@link #HEADER} that holds the timestamp property as a number if the timestamp
-   * overflows a {@code Date}.
+   * The field of {@link #HEADER} that holds the timestamp property as a number if the timestamp is
+   * not in seconds.
    */
   public static final String TIMESTAMP = "timestamp";
 
-  /** The record header that carries a timestamp property that overflows a {@code Date}. */
+  /** The record header that carries a timestamp property that is not in seconds. */
   public static final String TIMESTAMP_HEADER = "mq_raw_timestamp";
 
   /** The field for the whole encoded header table, present along with {@link #NAMED_HEADERS}. */
@@ -119,7 +119,7 @@ public final class BinaryStrings {
 
   /**
    * Returns a delivery's header table as it was published. Adds {@link #TIMESTAMP_HEADER} if the
-   * timestamp property overflows a {@code Date}.
+   * timestamp property is not in seconds.
    */
   public static Map<String, Object> headers(Map<String, Object> decoded) {
     if (!(decoded.get(HEADER) instanceof Map<?, ?> fields)) {
@@ -225,7 +225,7 @@ public final class BinaryStrings {
         case "delivery.mode", "priority" -> in.get();
         case TIMESTAMP -> {
           long seconds = in.getLong();
-          if (!ExactTables.fitsDate(seconds)) {
+          if (!ExactTables.isInSeconds(seconds)) {
             found.put(TIMESTAMP, seconds);
           }
         }

@@ -11,6 +11,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ExactTables {
   private static final String TIMESTAMP = "timestamp";
+  private static final long FIRST_SECOND = Instant.parse("0001-01-01T00:00:00Z").getEpochSecond();
+  private static final long LAST_SECOND = Instant.parse("9999-12-31T23:59:59Z").getEpochSecond();
 
   private ExactTables() {}
 
@@ -32,7 +35,12 @@ public final class ExactTables {
     return seconds >= Long.MIN_VALUE / 1000 && seconds <= Long.MAX_VALUE / 1000;
   }
 
-  /** The header value for a timestamp that does not {@link #fitsDate fit a date}. */
+  /** Whether a timestamp is in the years 1 to 9999. Any other has another unit than seconds. */
+  static boolean isInSeconds(long timestamp) {
+    return timestamp >= FIRST_SECOND && timestamp <= LAST_SECOND;
+  }
+
+  /** The header value for a timestamp that is not {@linkplain #isInSeconds in seconds}. */
   public static LabeledValue largeTimestamp(long seconds) {
     return new LabeledValue(TIMESTAMP, seconds);
   }
@@ -42,7 +50,7 @@ public final class ExactTables {
     return value instanceof LabeledValue labeled
             && labeled.label().equals(TIMESTAMP)
             && labeled.value() instanceof Long seconds
-            && !fitsDate(seconds)
+            && !isInSeconds(seconds)
         ? seconds
         : null;
   }

@@ -122,6 +122,7 @@ class BinaryStringsTest {
         Long.MAX_VALUE / 1000 + 1,
         Long.MIN_VALUE,
         -1,
+        1790000000123L,
         1790000000123456L
       })
   void aTimestampKeepsItsEightBytes(long seconds) throws IOException {
@@ -139,6 +140,18 @@ class BinaryStringsTest {
 
     assertThat(sent).asString(ISO_8859_1).endsWith(eightBytes(seconds));
     assertThat(published(read(sent.clone()))).isEqualTo(sent);
+  }
+
+  @Test
+  void aTimestampInMillisecondsIsANumberAndNoDate() throws IOException {
+    long now = 1790000000123L;
+    Date asSeconds = Date.from(Instant.ofEpochSecond(now));
+
+    BasicProperties read = read(wire(new BasicProperties.Builder().timestamp(asSeconds).build()));
+
+    assertThat(RabbitMqProperties.read(read).build().get(MessageProperty.TIMESTAMP)).isNull();
+    assertThat(BinaryStrings.headers(read.getHeaders()))
+        .isEqualTo(Map.of("mq_raw_timestamp", ExactTables.largeTimestamp(now)));
   }
 
   private static String eightBytes(long number) {
