@@ -1,9 +1,9 @@
 package com.babelqueue.connect.schema;
 
 import com.babelqueue.connect.envelope.PlainNumbers;
-import com.babelqueue.connect.schema.internal.BoundedPattern;
 import com.babelqueue.connect.schema.internal.BoundedValidation;
 import com.babelqueue.connect.schema.internal.LinearKeywords;
+import com.babelqueue.connect.schema.internal.SchemaPatterns;
 import com.babelqueue.connect.schema.internal.ValidationBudget;
 import com.networknt.schema.Error;
 import com.networknt.schema.ExecutionConfig;
@@ -47,8 +47,11 @@ public final class DraftSevenSchema {
   private final boolean userDefined;
 
   private DraftSevenSchema(
-      Function<SchemaRegistry, Schema> source, boolean formats, boolean userDefined) {
-    this.schema = source.apply(registry(formats, budget));
+      Function<SchemaRegistry, Schema> source,
+      boolean formats,
+      boolean userDefined,
+      SchemaPatterns patterns) {
+    this.schema = source.apply(registry(formats, patterns, budget));
     this.execution = schema.createExecutionContext().getExecutionConfig();
     this.userDefined = userDefined;
   }
@@ -68,19 +71,21 @@ public final class DraftSevenSchema {
 
   /** Compiles a schema, and enforces its {@code format} keywords. */
   public static DraftSevenSchema of(JsonNode schema) {
-    return new DraftSevenSchema(registry -> registry.getSchema(schema), true, false);
+    return new DraftSevenSchema(
+        registry -> registry.getSchema(schema), true, false, new SchemaPatterns());
   }
 
   /**
    * Compiles a user's payload schema. Its formats are ignored, as the standard allows.
    *
+   * @param patterns the same for all schemas of a transform
    * @throws IllegalArgumentException if it cannot be compiled, as with an external {@code $ref};
    *     the message needs a prefix such as "a schema that"
    */
-  public static DraftSevenSchema ofPayload(JsonNode schema) {
+  public static DraftSevenSchema ofPayload(JsonNode schema, SchemaPatterns patterns) {
     try {
       DraftSevenSchema compiled =
-          new DraftSevenSchema(registry -> registry.getSchema(schema), false, true);
+          new DraftSevenSchema(registry -> registry.getSchema(schema), false, true, patterns);
       compiled.schema.initializeValidators();
       return compiled;
     } catch (RuntimeException e) {
@@ -96,10 +101,14 @@ public final class DraftSevenSchema {
    */
   public static DraftSevenSchema ofSchemas() {
     return new DraftSevenSchema(
-        registry -> registry.getSchema(SchemaLocation.of(META_SCHEMA)), false, false);
+        registry -> registry.getSchema(SchemaLocation.of(META_SCHEMA)),
+        false,
+        false,
+        new SchemaPatterns());
   }
 
-  private static SchemaRegistry registry(boolean formats, ValidationBudget budget) {
+  private static SchemaRegistry registry(
+      boolean formats, SchemaPatterns patterns, ValidationBudget budget) {
     return SchemaRegistry.withDialect(
         LinearKeywords.DRAFT_7,
         builder ->
@@ -107,7 +116,7 @@ public final class DraftSevenSchema {
                 SchemaRegistryConfig.builder()
                     .pathType(PathType.JSON_POINTER)
                     .formatAssertionsEnabled(formats)
-                    .regularExpressionFactory(regex -> new BoundedPattern(regex, budget))
+                    .regularExpressionFactory(regex -> patterns.compile(regex, budget))
                     .failFast(true)
                     .build()));
   }

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.babelqueue.connect.schema.internal.SchemaPatterns;
 import com.babelqueue.connect.schema.internal.ValidationBudget;
 import java.io.IOException;
 import java.util.List;
@@ -419,7 +420,7 @@ class DraftSevenGrowthTest {
   }
 
   private static DraftSevenSchema schema(String text) throws IOException {
-    return DraftSevenSchema.ofPayload(json(text));
+    return DraftSevenSchema.ofPayload(json(text), new SchemaPatterns());
   }
 
   private static JsonNode json(String text) throws IOException {

@@ -3,6 +3,7 @@ package com.babelqueue.connect.schema;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.babelqueue.connect.schema.internal.SchemaPatterns;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +36,8 @@ class DraftSevenNumbersTest {
           """)
   void comparesExactly(String schema, String value, String violated) throws IOException {
     SchemaViolation violation =
-        DraftSevenSchema.ofPayload(tree(schema)).firstViolation(tree(value), value.length());
+        DraftSevenSchema.ofPayload(tree(schema), new SchemaPatterns())
+            .firstViolation(tree(value), value.length());
 
     assertThat(violation == null ? null : violation.keyword()).isEqualTo(violated);
   }
@@ -45,7 +47,7 @@ class DraftSevenNumbersTest {
     String value = "[".repeat(900) + "]".repeat(900);
 
     assertThat(
-            DraftSevenSchema.ofPayload(tree("{\"not\":{\"const\":1}}"))
+            DraftSevenSchema.ofPayload(tree("{\"not\":{\"const\":1}}"), new SchemaPatterns())
                 .firstViolation(tree(value), value.length()))
         .isNull();
   }

@@ -3,15 +3,13 @@ package com.babelqueue.connect.schema.internal;
 import com.babelqueue.connect.schema.internal.EcmaSyntax.Form;
 import com.networknt.schema.SchemaException;
 import com.networknt.schema.regex.RegularExpression;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A schema's regular expression. Java's engine is the faster one, and matches it with a limit on
  * the characters that it reads. Where that engine backtracks too much or overflows the stack, RE2/J
  * decides in linear time. All {@link Form forms} give the same verdicts. Not thread-safe.
  */
-public final class BoundedPattern implements RegularExpression {
+final class BoundedPattern implements RegularExpression {
   /** About a tenth of a second. Without it, a short hostile text could use the whole budget. */
   private static final long MAX_READS = 10_000_000;
 
@@ -27,26 +25,14 @@ public final class BoundedPattern implements RegularExpression {
   /** How many character reads take about as long as creating a matcher. */
   private static final int READS_PER_MATCHER = 20;
 
-  private final Pattern fast;
-  private final Pattern general;
-  private final StandIns standIns;
-  private final com.google.re2j.@Nullable Pattern linear;
-  private final long readsPerCharacter;
+  private final CompiledPattern forms;
   private final ValidationBudget budget;
 
   /** Just under the shortest text that overflowed the stack, which is slow to repeat. */
   private int overflowLength = Integer.MAX_VALUE;
 
-  /**
-   * Compiles all forms at once. So a faulty pattern is refused at the start, and no form is
-   * compiled on a stack that a deep value has nearly filled.
-   */
-  public BoundedPattern(String regex, ValidationBudget budget) {
-    this.fast = EcmaSyntax.compile(regex, Form.FAST);
-    this.general = EcmaSyntax.compile(regex, Form.GENERAL);
-    this.standIns = new StandIns(regex);
-    this.linear = EcmaSyntax.compileLinear(regex);
-    this.readsPerCharacter = READS_PER_PAIR * (regex.length() + 1);
+  BoundedPattern(CompiledPattern forms, ValidationBudget budget) {
+    this.forms = forms;
     this.budget = budget;
   }
 
@@ -57,7 +43,9 @@ public final class BoundedPattern implements RegularExpression {
    */
   @Override
   public boolean matches(String text) {
-    long linearReads = linear == null ? 0 : (text.length() + 1L) * linear.programSize();
+    com.google.re2j.Pattern linear = forms.linear;
+    long readsPerCharacter = READS_PER_PAIR * (forms.regex.length() + 1);
+    long linearReads = (text.length() + 1L) * forms.linearSize();
     long spareReads = (budget.readsLeft() - linearReads) / 4;
     if (linear == null || spareReads <= 0) {
       return backtrack(text, MAX_READS + readsPerCharacter * text.length());
@@ -87,7 +75,7 @@ public final class BoundedPattern implements RegularExpression {
   private boolean find(String text, Form form, long maxReads) {
     CountingText counting = new CountingText(text, form, Math.min(budget.readsLeft(), maxReads));
     try {
-      return (form == Form.FAST ? fast : general).matcher(counting).find();
+      return (form == Form.FAST ? forms.fast : forms.general).matcher(counting).find();
     } finally {
       budget.read(READS_PER_MATCHER + counting.reads);
     }
@@ -133,7 +121,7 @@ public final class BoundedPattern implements RegularExpression {
       if (c < 0x80 || form != Form.FAST) {
         return c;
       }
-      int standIn = standIns.of(c);
+      int standIn = forms.standIns.of(c);
       if (standIn == StandIns.NONE) {
         throw new UnlikeEcma();
       }

@@ -128,7 +128,7 @@ class BoundedPatternTest {
         "a); closes no group"
       })
   void refusesWhatWouldNotMeanTheSame(String regex, String fault) {
-    assertThatThrownBy(() -> new BoundedPattern(regex, budget))
+    assertThatThrownBy(() -> new BoundedPattern(CompiledPattern.of(regex), budget))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContainingAll(regex, fault);
   }
@@ -214,7 +214,7 @@ class BoundedPatternTest {
     for (String first : atoms) {
       for (String second : atoms) {
         String regex = first + second;
-        BoundedPattern bounded = new BoundedPattern(regex, budget);
+        BoundedPattern bounded = new BoundedPattern(CompiledPattern.of(regex), budget);
         Pattern general = EcmaSyntax.compile(regex, Form.GENERAL);
         for (int one : characters) {
           for (int other : characters) {
@@ -267,6 +267,6 @@ class BoundedPatternTest {
 
   private boolean matches(String regex, String text) {
     budget.reset(text.length());
-    return new BoundedPattern(regex, budget).matches(text);
+    return new BoundedPattern(CompiledPattern.of(regex), budget).matches(text);
   }
 }
