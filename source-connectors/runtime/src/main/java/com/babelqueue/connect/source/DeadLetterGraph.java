@@ -14,9 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the dead-letter queues and the delay queues from a broker's dead-letter routes. A route's
- * target is a dead-letter queue, unless it is a work queue: it has a delay queue {@linkplain
- * DelayQueueNames named after it}, and gets nothing but delayed messages from its routes. A delay
- * queue is skipped only if the source reads its work queue. Not modified after construction.
+ * target is a dead-letter queue, unless it is a work queue: it has a delay queue that is temporary
+ * or {@linkplain DelayQueueNames named after it}, and gets nothing but delayed messages from its
+ * routes. A delay queue is skipped only if the source reads its work queue. Not modified after
+ * construction.
  */
 public final class DeadLetterGraph {
 
@@ -24,6 +25,8 @@ public final class DeadLetterGraph {
   public enum Traffic {
     /** All messages that are not read in time, since the queue has a time to live. */
     ALL_EXPIRED,
+    /** The same, from a queue that deletes itself once it is unused, as a delay queue does. */
+    ALL_OF_TEMPORARY,
     /** Among others, the messages to which producers give a time to live. */
     SOME_EXPIRED,
     /** Failures, but no expired messages. */
@@ -35,17 +38,26 @@ public final class DeadLetterGraph {
   /** A route from a queue to one queue that may get its dead letters. */
   public record Route(String queue, String target, Traffic traffic) {
 
-    private boolean isNamedDelay() {
-      return expires() && DelayQueueNames.delays(queue, target, traffic == Traffic.ALL_EXPIRED);
+    private boolean showsWorkQueue() {
+      return (expires() && DelayQueueNames.delays(queue, target, hasTimeToLive()))
+          || (traffic == Traffic.ALL_OF_TEMPORARY && !parksFailures());
+    }
+
+    private boolean parksFailures() {
+      return DelayQueueNames.isForFailures(target)
+          || (DelayQueueNames.isForFailures(queue) && !DelayQueueNames.delaysAny(queue, target));
     }
 
     private boolean isDelay() {
-      return isNamedDelay()
-          || (traffic == Traffic.ALL_EXPIRED && DelayQueueNames.delaysAny(queue, target));
+      return showsWorkQueue() || (hasTimeToLive() && DelayQueueNames.delaysAny(queue, target));
+    }
+
+    private boolean hasTimeToLive() {
+      return traffic == Traffic.ALL_EXPIRED || traffic == Traffic.ALL_OF_TEMPORARY;
     }
 
     private boolean expires() {
-      return traffic == Traffic.ALL_EXPIRED || traffic == Traffic.SOME_EXPIRED;
+      return hasTimeToLive() || traffic == Traffic.SOME_EXPIRED;
     }
 
     private boolean mayParkMessages() {
@@ -64,13 +76,13 @@ public final class DeadLetterGraph {
    * @param isSelected whether the source names or matches a queue, and does not exclude it
    */
   public DeadLetterGraph(List<Route> routes, Predicate<String> isSelected) {
-    List<Route> namedDelays = routes.stream().filter(Route::isNamedDelay).toList();
+    List<Route> delays = routes.stream().filter(Route::showsWorkQueue).toList();
     Set<String> workQueues =
-        namedDelays.stream().map(Route::target).collect(Collectors.toCollection(HashSet::new));
+        delays.stream().map(Route::target).collect(Collectors.toCollection(HashSet::new));
     workQueues.removeIf(ParkedQueues::isNamedLikeOne);
     routes.stream().filter(Route::mayParkMessages).map(Route::target).forEach(workQueues::remove);
 
-    Set<String> delaying = namedDelays.stream().map(Route::queue).collect(Collectors.toSet());
+    Set<String> delaying = delays.stream().map(Route::queue).collect(Collectors.toSet());
     Set<String> alsoFeedOthers = new HashSet<>();
     for (Route route : routes) {
       boolean toWorkQueue = workQueues.contains(route.target());

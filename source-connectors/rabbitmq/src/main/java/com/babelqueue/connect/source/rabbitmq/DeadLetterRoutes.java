@@ -49,6 +49,11 @@ final class DeadLetterRoutes {
         byExchange.put(exchange, bindings);
       }
       Traffic expired = withTimeToLive.contains(name) ? Traffic.ALL_EXPIRED : Traffic.SOME_EXPIRED;
+      // Only arguments count, since a policy may give these settings to all work queues.
+      if (queue.path("arguments").has("x-expires")
+          && queue.path("arguments").has("x-message-ttl")) {
+        expired = Traffic.ALL_OF_TEMPORARY;
+      }
       for (Binding binding : bindings) {
         Traffic traffic = mayMatch(binding, key) ? expired : Traffic.NONE;
         routes.add(new Route(name, binding.queue(), traffic));

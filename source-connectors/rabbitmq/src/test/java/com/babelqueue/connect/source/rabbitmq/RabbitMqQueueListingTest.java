@@ -91,6 +91,29 @@ class RabbitMqQueueListingTest {
   }
 
   @Test
+  void aTemporaryQueueDelaysMessagesUnlessItParksFailures() throws Exception {
+    broker.channel().exchangeDeclare("messages", "fanout");
+    broker.createQueue("tmp-messages");
+    broker.channel().queueBind("tmp-messages", "messages", "");
+    broker.createQueue("delay_messages__600000_delay", temporary("messages", ""));
+    broker.createQueue("tmp-jobs");
+    broker.createQueue("tmp-600000", temporary("", "tmp-jobs"));
+    broker.createQueue("tmp-archive");
+    broker.createQueue("tmp-mail.failed", temporary("", "tmp-archive"));
+    broker.createQueue("tmp-parked");
+    broker.createQueue("tmp-session", temporary("", "tmp-parked"));
+
+    assertThat(read(config(), "tmp-*"))
+        .containsExactlyInAnyOrder("tmp-messages", "tmp-jobs", "tmp-mail.failed", "tmp-session");
+  }
+
+  private static Map<String, Object> temporary(String exchange, String key) {
+    Map<String, Object> arguments = new HashMap<>(expiringInto(exchange, key));
+    arguments.put("x-expires", 610_000);
+    return arguments;
+  }
+
+  @Test
   void readsTheWorkQueueAndSkipsItsDelayQueue() throws Exception {
     broker.createQueue("due-jobs");
     broker.createQueue("due-jobs.5s", expiringInto("", "due-jobs"));
