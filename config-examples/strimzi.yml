@@ -85,6 +85,9 @@ spec:
     kafka.topic: orders
     topic.creation.default.partitions: "-1"
     topic.creation.default.replication.factor: "-1"
+    topic.creation.groups: "dead"
+    topic.creation.dead.include: ".*[.]dlq"
+    topic.creation.dead.retention.ms: "-1"
     producer.override.batch.size: "128000"
     producer.override.linger.ms: "0"
     producer.override.send.buffer.bytes: "-1"

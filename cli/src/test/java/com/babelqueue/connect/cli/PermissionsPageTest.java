@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The Kafka ACLs in docs/permissions.md are those that {@code check --acls} prints. */
 class PermissionsPageTest {
   private static final Pattern OPERATION = Pattern.compile("--operation (\\w+)");
-  private static final String SINK = "sink redis --topic orders --name orders-sink";
+  private static final String SINK =
+      "sink redis --topic orders --name orders-sink --set redis.list.push=right --set redis.frame.enabled=false";
   private static final String DEAD_LETTERS =
       "errors.deadletterqueue.topic.name, which init sets for a sink";
 
@@ -25,7 +26,7 @@ class PermissionsPageTest {
 
   @Test
   void listsTheAclsOfTheSourceThatInitWrites() throws IOException {
-    assertThat(printed("source redis --queue orders"))
+    assertThat(printed("source redis --queue orders --set redis.list.push=right"))
         .hasSameElementsAs(
             listed("source", "topic.creation.default.*, which init sets for a source"));
   }

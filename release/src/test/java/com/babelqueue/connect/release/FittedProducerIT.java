@@ -103,6 +103,7 @@ class FittedProducerIT {
                 "-jar",
                 ReleaseFolder.file("babelqueue-connect.jar").toString()));
     command.addAll(List.of("init", "source", "redis", "--timeout=2m", "--queue=" + name));
+    command.add("--set=redis.list.push=right");
     command.add("--bootstrap-server=" + kafka.bootstrapServers());
     List.of(more).forEach(setting -> command.addAll(List.of("--set", setting)));
     Process init = new ProcessBuilder(command).start();

@@ -107,7 +107,7 @@ final class CommandGrowth {
     String letters = name + ".dlq";
     topics.create(List.of(name, letters), count);
     deadLetters(name, letters, count, DEAD_LETTERS);
-    time("init", "source", broker.name(), "--queue", name, "--bootstrap-server", kafka);
+    time("init", "source", "sqs", "--queue", name, "--bootstrap-server", kafka);
     time("dlq list", letters);
     time("dlq show", letters, "0:0");
     time("dlq redrive", letters, "--yes");

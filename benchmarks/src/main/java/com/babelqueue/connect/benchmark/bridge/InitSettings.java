@@ -3,7 +3,9 @@ package com.babelqueue.connect.benchmark.bridge;
 import com.babelqueue.connect.harness.KafkaServer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
@@ -19,8 +21,9 @@ final class InitSettings {
       throws IOException, InterruptedException {
     String topic = "init-" + System.nanoTime();
     kafka.createTopic(topic, partitions, Map.of());
-    Process init =
-        new ProcessBuilder(
+    List<String> command =
+        new ArrayList<>(
+            List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-jar",
@@ -35,9 +38,15 @@ final class InitSettings {
                 "--queue=any",
                 "--format=properties",
                 "--timeout=1m",
-                "--bootstrap-server=" + kafka.bootstrapServers())
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
+                "--bootstrap-server=" + kafka.bootstrapServers()));
+    if (broker.equals("redis")) {
+      command.add("--set=redis.list.push=right");
+      if (direction.equals("sink")) {
+        command.add("--set=redis.frame.enabled=envelopes");
+      }
+    }
+    Process init =
+        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     try {
       if (!init.waitFor(2, TimeUnit.MINUTES) || init.exitValue() != 0) {
         throw new IllegalStateException("babelqueue-connect init failed; see its output above");

@@ -145,9 +145,14 @@ public final class ClusterTopicRules {
     if (connector.isSource()) {
       Map<String, TopicFacts> facts =
           kafka.admin().facts(topicsOf(connector).stream().filter(existing::contains).toList());
-      return ofSource(connector, topic -> facts.getOrDefault(topic, unseen(connector, topic)));
+      List<Finding> found =
+          new ArrayList<>(
+              ofSource(connector, topic -> facts.getOrDefault(topic, unseen(connector, topic))));
+      found.addAll(safety(connector, deployed));
+      return found;
     }
     List<Finding> problems = missing(connector);
+    problems.addAll(safety(connector, deployed));
     if (connector.isBridge()) {
       problems.addAll(
           InputTopicRules.of(
@@ -157,6 +162,20 @@ public final class ClusterTopicRules {
         observe(connector, () -> ShareGroupRules.ofSink(kafka, connector).stream().toList()));
     problems.addAll(observe(connector, () -> forecast(connector, deployed)));
     return problems;
+  }
+
+  /** A connector that exists already gets only warnings, so that it can still be updated. */
+  private List<Finding> safety(ConnectorState connector, @Nullable List<ConnectorState> deployed)
+      throws BrokerException, InterruptedException {
+    boolean exists =
+        deployed != null && deployed.stream().anyMatch(old -> old.name().equals(connector.name()));
+    Set<String> present = new HashSet<>(existing);
+    // A topic that this user cannot see may well exist.
+    topicsOf(connector).stream().filter(topics::isHidden).forEach(present::add);
+    TopicSafety rules = new TopicSafety(kafka.admin(), connector.view(), present);
+    return observe(connector, () -> rules.findings(brokersCreate.orElse(false))).stream()
+        .map(finding -> finding.warningIf(exists))
+        .toList();
   }
 
   /** Checks the share groups that read the topics of a source's queues. */

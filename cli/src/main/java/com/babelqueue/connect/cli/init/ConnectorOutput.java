@@ -41,7 +41,10 @@ final class ConnectorOutput {
       masked.put(key, own.mask(value));
     });
     if (output != null) {
-      NewFile.write(output, layout.of(config), confidential || !masked.equals(config), terminal);
+      boolean secret =
+          !masked.equals(config)
+              || config.keySet().stream().anyMatch(key -> Secrets.holdsHeaderValue(key, config));
+      NewFile.write(output, layout.of(config), confidential || secret, terminal);
       terminal.note(List.of("Wrote " + output + ". Next: babelqueue-connect check " + output));
     } else if (!terminal.isInteractive()) {
       terminal.bytes(layout.of(config).getBytes(UTF_8));

@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
       "  babelqueue-connect init source sqs --queue orders --region us-east-1",
       "  babelqueue-connect init source rabbitmq --bootstrap-server kafka:9092",
       "  babelqueue-connect init sink rabbitmq --topic orders --queue shipping",
-      "  babelqueue-connect init source redis --queue jobs --format strimzi",
+      "  babelqueue-connect init source pulsar --queue jobs --format strimzi",
       "  babelqueue-connect init --from old.json --worker-config worker.properties",
       "  babelqueue-connect init --from old.json --name try --queue try --topic try"
     })
@@ -51,8 +51,7 @@ public final class InitCommand implements Callable<Integer> {
     if (words < 2) {
       throw options.usage("Missing required parameters: 'source|sink' and 'BROKER', or --from");
     }
-    new NewConnector(context, options).write();
-    return 0;
+    return new NewConnector(context, options).write();
   }
 
   private void requireSingleNames(@Nullable String queue, @Nullable String topic) {

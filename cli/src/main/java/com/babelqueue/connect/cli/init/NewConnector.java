@@ -4,6 +4,7 @@ import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.model.dialect.BrokerDialect;
 import com.babelqueue.connect.broker.model.dialect.Dialects;
+import com.babelqueue.connect.broker.rules.Demand;
 import com.babelqueue.connect.broker.rules.DemandRules;
 import com.babelqueue.connect.broker.rules.SourceSettingRules;
 import com.babelqueue.connect.broker.rules.StarterSettings;
@@ -51,7 +52,8 @@ final class NewConnector {
     this.broker = Dialects.withPrefix(options.broker).orElseThrow();
   }
 
-  void write() throws IOException, InterruptedException {
+  /** Writes the file unless a question is open, and returns the exit code. */
+  int write() throws IOException, InterruptedException {
     options.refuseSettingsOfOtherBrokers(broker.prefix());
     String queueName =
         Objects.requireNonNullElse(
@@ -69,6 +71,9 @@ final class NewConnector {
     Map<String, String> config =
         config(
             options.queue == null && options.topic == null ? exampleQueue() : queueName, topicName);
+    if (asksOpenQuestions(config)) {
+      return 1;
+    }
     String subject = topicName.contains("${") ? shortName(queueName) : topicName;
     if (options.name == null
         && options.queue != null
@@ -77,15 +82,7 @@ final class NewConnector {
       terminal.note(
           "The connector is named after its topic. Give a second connector for that topic its own --name.");
     }
-    String connector =
-        options.name != null
-            ? options.name
-            : first(subject)
-                    .toLowerCase(Locale.ROOT)
-                    .replaceAll("[^a-z0-9]+", "-")
-                    .replaceAll("^-|-$", "")
-                + (direction == Direction.source ? "-from-" : "-to-")
-                + broker.prefix();
+    String connector = options.name != null ? options.name : nameAfter(subject);
     Map<String, String> worker = options.worker();
     Set<String> chosen = new HashSet<>(options.settings.keySet());
     chosen.addAll(ProducerOptions.buffersLeftToWorker(worker));
@@ -115,6 +112,28 @@ final class NewConnector {
             new ConnectorSettings(config),
             options.topic != null || options.settings.containsKey(Keys.KAFKA_TOPIC)));
     notePlaceholders(config);
+    return 0;
+  }
+
+  /** Prints each question that the options leave open, and returns whether there is one. */
+  private boolean asksOpenQuestions(Map<String, String> config) {
+    List<Demand> open =
+        questions(config).stream()
+            .filter(question -> !options.settings.containsKey(question.setting()))
+            .toList();
+    open.forEach(question ->
+        terminal.error(
+            "Add --set %s=VALUE: %s.".formatted(question.setting(), question.choices())));
+    return !open.isEmpty();
+  }
+
+  private String nameAfter(String subject) {
+    return first(subject)
+            .toLowerCase(Locale.ROOT)
+            .replaceAll("[^a-z0-9]+", "-")
+            .replaceAll("^-|-$", "")
+        + (direction == Direction.source ? "-from-" : "-to-")
+        + broker.prefix();
   }
 
   private void refuseOptionsThatDoNotApply() {
@@ -210,11 +229,11 @@ final class NewConnector {
    */
   private Map<String, String> config(String queueName, String topicName) throws IOException {
     Map<String, String> config = example();
-    List<String> starterKeys = new ArrayList<>(DialectRules.ask(DialectRules::starterKeys));
-    starterKeys.add(broker.subscriptionKey());
+    Map<String, String> bare = Map.of(Keys.CLASS, Objects.requireNonNull(config.get(Keys.CLASS)));
+    List<String> choices = new ArrayList<>(List.of(broker.subscriptionKey()));
+    questions(bare).forEach(question -> choices.add(question.setting()));
     config.replaceAll((key, value) ->
-        key.equals(Keys.CLASS)
-                || (key.startsWith(broker.prefix() + ".") && !starterKeys.contains(key))
+        key.equals(Keys.CLASS) || (key.startsWith(broker.prefix() + ".") && !choices.contains(key))
             ? value
             : "");
     if (options.chosenFormat() == ConfigFormat.strimzi) {
@@ -250,6 +269,12 @@ final class NewConnector {
     config.putAll(options.settings);
     decideOnIdenticalMessages(config);
     return config;
+  }
+
+  /** Returns the broker's settings that depend on the queue's other clients. */
+  private static List<Demand> questions(Map<String, String> config) {
+    ConnectorSettings settings = new ConnectorSettings(config);
+    return DialectRules.ask(rules -> rules.demands(settings));
   }
 
   private void decideOnIdenticalMessages(Map<String, String> config) {

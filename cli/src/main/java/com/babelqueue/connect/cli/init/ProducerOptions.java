@@ -9,6 +9,7 @@ import com.babelqueue.connect.broker.rules.ConsumerSettings;
 import com.babelqueue.connect.broker.rules.ProducerSettings;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.connector.ProducerTip;
+import com.babelqueue.connect.cli.connector.TopicSafety;
 import com.babelqueue.connect.cli.console.CommandFailure;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Terminal;
@@ -42,7 +43,7 @@ final class ProducerOptions {
       names = "--bootstrap-server",
       paramLabel = "HOST:PORT",
       description =
-          "Kafka's address, used to give the connector the fastest client settings that its topics allow.")
+          "Kafka's address, used to give the connector enough replicas for its topics, and the fastest client settings that they allow.")
   @Nullable String servers;
 
   @Option(
@@ -106,8 +107,22 @@ final class ProducerOptions {
         fitted.putAll(
             choose(terminal, "sink", rule.overrides(), rule.assumptions(), chosen, worker));
       }
+      return safe(terminal, kafka, fitted, chosen);
     }
-    return fitted;
+  }
+
+  private static Map<String, String> safe(
+      Terminal terminal, KafkaSession kafka, Map<String, String> config, Set<String> chosen)
+      throws InterruptedException {
+    ConnectorSettings settings = new ConnectorSettings(config);
+    try {
+      return new TopicSafety(kafka.admin(), settings, kafka.topics()).fitted(chosen, terminal);
+    } catch (BrokerException e) {
+      if (settings.isSource()) {
+        throw new CommandFailure(kafka.explain(e));
+      }
+      return config;
+    }
   }
 
   /** Returns the overrides of socket buffers that the worker forbids, or whose size it has set. */

@@ -98,7 +98,14 @@ public final class ProductionSite implements AutoCloseable {
 
   /** The settings that this command line of {@code init} writes. */
   public Map<String, String> init(List<String> words) throws Exception {
-    JsonNode file = JsonTrees.read(run(words).out());
+    List<String> answered = new ArrayList<>(words);
+    if (words.get(2).equals("redis") && !words.contains("--set=redis.queue.type=stream")) {
+      // The test's own settings follow, and so win.
+      BrokerKind.REDIS
+          .choices(words.get(1).equals("source"))
+          .forEach((key, value) -> answered.add(3, "--set=" + key + "=" + value));
+    }
+    JsonNode file = JsonTrees.read(run(answered).out());
     Map<String, String> config = new TreeMap<>(Map.of("name", file.path("name").asString()));
     file.path("config")
         .properties()

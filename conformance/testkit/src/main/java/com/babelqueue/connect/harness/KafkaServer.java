@@ -186,7 +186,7 @@ public final class KafkaServer implements AutoCloseable {
       int port = FreePorts.next();
       Properties properties = brokerProperties(port, FreePorts.next(), directory);
       changes.accept(properties);
-      format(directory.path().toString());
+      format(directory.path().toString(), Uuid.randomUuid().toString(), NODE_ID);
       KafkaServer kafka = new KafkaServer(directory, properties, port, users);
       kafka.startServer();
       return kafka;
@@ -194,6 +194,33 @@ public final class KafkaServer implements AutoCloseable {
       directory.close();
       throw e;
     }
+  }
+
+  /** Starts a further broker of this node's cluster. Close it before this node. */
+  public KafkaServer addBroker(int nodeId) {
+    TempDirectory data = TempDirectory.create("kafka");
+    int port = FreePorts.next();
+    Properties own = new Properties();
+    own.putAll(properties);
+    own.put("process.roles", "broker");
+    own.put("node.id", Integer.toString(nodeId));
+    own.put("log.dirs", data.path().toString());
+    own.put("listeners", "PLAINTEXT://127.0.0.1:" + port);
+    own.put("advertised.listeners", "PLAINTEXT://127.0.0.1:" + port);
+    KafkaUsers ownUsers = users == null ? null : new KafkaUsers(FreePorts.next());
+    if (ownUsers != null) {
+      own.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT");
+      ownUsers.addTo(own);
+    }
+    String cluster = join("the cluster is described", admin.describeCluster().clusterId());
+    format(data.path().toString(), cluster, nodeId);
+    KafkaServer broker = new KafkaServer(data, own, port, ownUsers);
+    broker.startServer();
+    Await.until(
+        "the cluster knows broker " + nodeId,
+        Duration.ofSeconds(ADMIN_SECONDS),
+        () -> admin.describeCluster().nodes().get().stream().anyMatch(node -> node.id() == nodeId));
+    return broker;
   }
 
   private static Properties brokerProperties(int port, int controllerPort, TempDirectory data) {
@@ -238,14 +265,14 @@ public final class KafkaServer implements AutoCloseable {
     return p;
   }
 
-  private static void format(String logDirectory) {
+  private static void format(String logDirectory, String clusterId, int nodeId) {
     PrintStream silent =
         new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
     try {
       new Formatter()
           .setPrintStream(silent)
-          .setClusterId(Uuid.randomUuid().toString())
-          .setNodeId(NODE_ID)
+          .setClusterId(clusterId)
+          .setNodeId(nodeId)
           .setControllerListenerName("CONTROLLER")
           .setMetadataLogDirectory(logDirectory)
           .addDirectory(logDirectory)

@@ -21,6 +21,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
@@ -207,6 +208,55 @@ public final class KafkaAdmin implements AutoCloseable {
         "describing the cluster",
         admin().describeCluster().clusterId().thenApply(id -> Objects.requireNonNullElse(id, "")),
         e -> resultIfExpected(e, isWithheld(e), ""));
+  }
+
+  /** Returns the number of brokers that are up, which needs no ACL. */
+  public int brokerCount() throws BrokerException, InterruptedException {
+    return await("describing the cluster", admin().describeCluster().nodes()).size();
+  }
+
+  /**
+   * Returns how many replicas a new topic gets by default. That needs {@code DescribeConfigs} on
+   * the cluster, or {@code Create} and {@code DescribeConfigs} on the topic.
+   *
+   * @param missing a topic that does not exist, and is not created
+   * @return empty if this user cannot find out
+   */
+  public Optional<Integer> defaultReplicas(String missing)
+      throws BrokerException, InterruptedException {
+    String setting = brokerSettings().get("default.replication.factor");
+    if (setting != null) {
+      return Optional.of(Integer.valueOf(setting));
+    }
+    return await(
+        "trying to create topic " + missing,
+        dryRun(missing, Map.of()).replicationFactor(missing).thenApply(Optional::of),
+        e -> resultIfExpected(e, isWithheld(e), Optional.empty()));
+  }
+
+  /**
+   * Whether the cluster is known to refuse a new topic for its unlimited retention.
+   *
+   * @param missing a topic that does not exist, and is not created
+   */
+  public boolean limitsRetention(String missing) throws BrokerException, InterruptedException {
+    return isEventHubs()
+        || (refuses(missing, Map.of(TopicConfig.RETENTION_MS_CONFIG, "-1"))
+            && !refuses(missing, Map.of()));
+  }
+
+  private boolean refuses(String topic, Map<String, String> configs)
+      throws BrokerException, InterruptedException {
+    return await(
+        "trying to create topic " + topic,
+        dryRun(topic, configs).all().thenApply(done -> false),
+        e -> resultIfExpected(e, isWithheld(e), true));
+  }
+
+  private CreateTopicsResult dryRun(String topic, Map<String, String> configs)
+      throws BrokerException {
+    NewTopic wanted = new NewTopic(topic, Optional.empty(), Optional.empty()).configs(configs);
+    return admin().createTopics(List.of(wanted), new CreateTopicsOptions().validateOnly(true));
   }
 
   /**

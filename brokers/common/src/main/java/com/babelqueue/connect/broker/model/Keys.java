@@ -48,6 +48,8 @@ public final class Keys {
   public static final String HEADERS_INCLUDE = "headers.include";
   public static final String HEADERS_EXCLUDE = "headers.exclude";
   public static final String HEADERS_METADATA = "headers.metadata";
+  public static final String CREATED_REPLICAS = "topic.creation.default.replication.factor";
+  public static final String ERRORS_REPLICAS = "errors.deadletterqueue.topic.replication.factor";
   public static final String BRIDGE_NAME = "bridge.name";
   public static final String HEADERS_QUEUE = "headers.queue";
   public static final String DELIVERY = "delivery.guarantee";

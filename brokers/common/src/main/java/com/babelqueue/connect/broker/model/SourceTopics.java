@@ -255,9 +255,9 @@ public final class SourceTopics {
             .findFirst()
             .orElse("default");
     String value = settings.text(CREATION + group + "." + key);
-    // A topic.creation group inherits the default group's partition count, but not its topic
-    // settings.
-    return value.isEmpty() && key.equals("partitions")
+    // A topic.creation group inherits the default group's partitions and replication factor, but
+    // not its topic settings.
+    return value.isEmpty() && key.matches("partitions|replication.factor")
         ? settings.text(CREATION + "default." + key)
         : value;
   }

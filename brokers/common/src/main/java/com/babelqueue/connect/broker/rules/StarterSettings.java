@@ -7,7 +7,6 @@ import com.babelqueue.connect.broker.model.Converters;
 import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.model.SourceTopics;
 import com.babelqueue.connect.broker.model.dialect.BrokerDialect;
-import com.babelqueue.connect.broker.rules.dialect.DialectRules;
 import com.babelqueue.connect.config.TopicTemplate;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,12 +44,6 @@ public final class StarterSettings {
             .ifPresentOrElse(
                 converter -> add(key, converter),
                 () -> notes.add("Choose a " + key + " that suits the transforms."));
-      }
-    }
-    for (DialectRules.StarterLine line : DialectRules.ask(rules -> rules.starterLines(settings))) {
-      if (lacks(line.key())) {
-        add(line.key(), line.value());
-        notes.add(line.note());
       }
     }
     if (settings.isSource()) {
@@ -91,7 +84,13 @@ public final class StarterSettings {
 
   private void addForSource(String name) {
     add("topic.creation.default.partitions", CLUSTER_DEFAULT);
-    add("topic.creation.default.replication.factor", CLUSTER_DEFAULT);
+    add(Keys.CREATED_REPLICAS, CLUSTER_DEFAULT);
+    if ((lines.containsKey(Keys.CREATED_REPLICAS) || settings.has(Keys.CREATED_REPLICAS))
+        && lacks(DeadLetterRetention.GROUPS)
+        // It refuses a topic without a time limit.
+        && !KafkaSettings.isEventHubs(settings.text(KafkaSettings.BOOTSTRAP_SERVERS))) {
+      DeadLetterRetention.lines(settings).forEach(this::add);
+    }
     add(ProducerSettings.BATCH_SIZE, Long.toString(ProducerSettings.starterBatch(settings)));
     add(ProducerSettings.LINGER, "0");
     add(ProducerSettings.SEND_BUFFER, KafkaSettings.GROWING_BUFFER);
@@ -147,7 +146,7 @@ public final class StarterSettings {
     }
     add(Keys.TOLERANCE, "all");
     add(Keys.ERRORS_TOPIC, topic);
-    add("errors.deadletterqueue.topic.replication.factor", CLUSTER_DEFAULT);
+    add(Keys.ERRORS_REPLICAS, CLUSTER_DEFAULT);
     add("errors.deadletterqueue.context.headers.enable", "true");
   }
 

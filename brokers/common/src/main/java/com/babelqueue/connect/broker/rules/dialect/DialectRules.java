@@ -16,11 +16,18 @@ import java.util.stream.Stream;
  */
 public interface DialectRules {
   /**
-   * A setting that a new connector should have.
+   * A file of the worker whose content a client sends to its server.
    *
-   * @param note a sentence on the cases in which the value must be changed
+   * @param location a path or a URL, exactly as the client gets it
    */
-  record StarterLine(String key, String value, String note) {}
+  record SentFile(String setting, String location, boolean isUrl) {
+    /** Returns the file behind a URL; empty if the URL holds its content, or is a server's. */
+    public static Optional<SentFile> atUrl(String setting, String url) {
+      return url.matches("(?is)(data|https?):.*")
+          ? Optional.empty()
+          : Optional.of(new SentFile(setting, url, true));
+    }
+  }
 
   /** Returns what all brokers' rules respond to one question. */
   static <T> List<T> ask(Function<DialectRules, List<T>> question) {
@@ -42,6 +49,11 @@ public interface DialectRules {
 
   /** Refuses the choices that are never right. A connector does not start with one. */
   default List<Finding> wrongChoices(ConnectorSettings settings) {
+    return List.of();
+  }
+
+  /** Returns the files whose content the connector would send to a server. */
+  default List<SentFile> sentFiles(ConnectorSettings settings) {
     return List.of();
   }
 
@@ -80,16 +92,6 @@ public interface DialectRules {
 
   /** Returns the settings, as key=value, without which a sink drops headers. */
   default List<String> linesForHeaders(ConnectorSettings sink) {
-    return List.of();
-  }
-
-  /** Returns the settings that a new connector should have. */
-  default List<StarterLine> starterLines(ConnectorSettings settings) {
-    return List.of();
-  }
-
-  /** Returns every key that {@link #starterLines} may have. */
-  default List<String> starterKeys() {
     return List.of();
   }
 

@@ -16,19 +16,13 @@ import java.util.stream.Stream;
 final class RedisRules implements DialectRules {
   private static final RedisDialect REDIS = new RedisDialect();
 
-  private static final StarterLine PUSH_LINE =
-      new StarterLine(
-          PUSH_KEY,
-          "right",
-          "%1$s=right is for a list that is filled with RPUSH and read with LPOP. Celery, Sidekiq and others that use LPUSH need %1$s=left, or the newest message is consumed first."
-              .formatted(PUSH_KEY));
-
-  private static final StarterLine FRAME_LINE =
-      new StarterLine(
-          SINK_FRAME_KEY,
-          "envelopes",
-          "With %1$s=envelopes, messages other than BabelQueue envelopes lose their headers. %1$s=true keeps them in a JSON frame, which consumers must unwrap."
-              .formatted(SINK_FRAME_KEY));
+  @Override
+  public List<SentFile> sentFiles(ConnectorSettings settings) {
+    return Stream.of("redis.token.file", "idempotency.redis.token.file")
+        .filter(settings::has)
+        .map(key -> new SentFile(key, settings.text(key), false))
+        .toList();
+  }
 
   @Override
   public List<Demand> demands(ConnectorSettings settings) {
@@ -121,19 +115,6 @@ final class RedisRules implements DialectRules {
             && !sink.is(SINK_FRAME_KEY, "true")
         ? List.of(SINK_FRAME_KEY + "=true")
         : List.of();
-  }
-
-  @Override
-  public List<StarterLine> starterLines(ConnectorSettings settings) {
-    if (!mayUseOtherClientsList(settings)) {
-      return List.of();
-    }
-    return settings.isSource() ? List.of(PUSH_LINE) : List.of(PUSH_LINE, FRAME_LINE);
-  }
-
-  @Override
-  public List<String> starterKeys() {
-    return List.of(PUSH_LINE.key(), FRAME_LINE.key());
   }
 
   @Override
