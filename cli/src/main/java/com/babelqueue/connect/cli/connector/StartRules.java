@@ -130,11 +130,10 @@ public final class StartRules {
     if (!settings.isOurs()) {
       checkName(Keys.ERRORS_TOPIC, List.of(settings.text(Keys.ERRORS_TOPIC)), "");
     }
-    String copies = "errors.deadletterqueue.topic.replication.factor";
-    if (writes && settings.text(copies).matches("0+|-(?!1$)\\d+")) {
+    if (writes && settings.text(Keys.ERRORS_REPLICAS).matches("0+|-(?!1$)\\d+")) {
       found.add(
           Finding.warning(
-              copies,
+              Keys.ERRORS_REPLICAS,
               "Kafka creates no topic with this replication factor, so the sink starts only if its dead-letter topic exists",
               "Set 1 or more, or -1 for Kafka's default."));
     }

@@ -6,6 +6,7 @@ import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.model.dialect.Dialects;
 import com.babelqueue.connect.broker.questions.CheckKey;
 import com.babelqueue.connect.broker.rules.Finding;
+import com.babelqueue.connect.broker.rules.WorkerFiles;
 import com.babelqueue.connect.cli.connector.ConnectorState;
 import com.babelqueue.connect.cli.connector.ValidationFindings;
 import com.babelqueue.connect.cli.console.Suggestion;
@@ -174,7 +175,11 @@ public final class OfflineConnector {
 
   private void add(Finding finding) {
     String file = absentFileOf(finding);
-    if (file != null) {
+    if (finding.line().contains(WorkerFiles.PROPERTY)) {
+      unchecked.add(
+          "%s names a file that each worker must allow with -D%s. Only a worker can check that."
+              .formatted(finding.setting(), WorkerFiles.PROPERTY));
+    } else if (file != null) {
       unchecked.add(
           file
               + " names a file that only the workers may have, so the file was not checked, and further checks may depend on that file.");

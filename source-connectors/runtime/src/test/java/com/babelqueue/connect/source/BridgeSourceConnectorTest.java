@@ -69,6 +69,42 @@ class BridgeSourceConnectorTest {
   }
 
   @Test
+  void noValidationSendsAFileThatTheWorkerHasNotAllowed() {
+    String key = "idempotency.redis.token.file";
+    Map<String, String> settings =
+        TestSourceConfig.settings(
+            key,
+            "/etc/passwd",
+            "idempotency.redis.login",
+            "token-file",
+            "idempotency.store",
+            "redis",
+            "idempotency.redis.host.and.ports",
+            "localhost:1",
+            "idempotency.redis.username",
+            "bridge");
+    connector.failure = BrokerException.outage("it has connected", null);
+
+    assertThat(errors(settings)).containsOnlyKeys(key);
+    connector.start(settings);
+
+    settings.put(CheckKey.TASKS.key(), "true");
+    assertThat(errors(settings)).as("for the status command").isEmpty();
+    assertThatThrownBy(() -> connector.start(settings)).hasMessageContaining("remove it");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "config.providers, name",
+    "config.providers, idempotency.redis.password",
+    "kafka.client.config.providers, kafka.client.client.rack"
+  })
+  void aConnectorsOwnConfigProviderReadsNoFile(String providers, String key) {
+    assertThat(errors(TestSourceConfig.settings(providers, "data", key, "${data:/etc:passwd}")))
+        .containsKey(key);
+  }
+
+  @Test
   void aMisspeltSettingOfKafkasClientIsRefused() {
     assertThat(errors(TestSourceConfig.settings("kafka.client.security.protocl", "SSL")))
         .containsOnlyKeys("kafka.client.security.protocl");

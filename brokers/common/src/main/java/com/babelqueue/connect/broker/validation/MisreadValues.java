@@ -4,9 +4,11 @@ import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.tls.PemText;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigValue;
 
@@ -73,9 +75,12 @@ public final class MisreadValues {
             key,
             key
                 + " holds a private key, which workers would log; give a file's path, or put the text into a setting that ends in keystore.key or certificate.key");
-      } else if (def.names().contains(key) || prefixes.stream().anyMatch(key::startsWith)) {
+      } else if (def.names().contains(key)
+          || key.equals("name")
+          || prefixes.stream().anyMatch(key::startsWith)) {
         settings
             .provider(key)
+            .or(() -> ownProvider(settings, key))
             .ifPresent(provider ->
                 found.put(
                     key,
@@ -84,6 +89,19 @@ public final class MisreadValues {
       }
     }
     return found;
+  }
+
+  /**
+   * Finds the placeholder of a provider that the connector declares itself, under any name. Kafka's
+   * classes would resolve it, and so let a connector send any file of the worker to its server.
+   */
+  private static Optional<String> ownProvider(ConnectorSettings settings, String key) {
+    return Stream.of("config.providers", "kafka.client.config.providers")
+        .map(settings.asMap()::get)
+        .filter(Objects::nonNull)
+        .flatMap(names -> Stream.of(names.split(",", -1)))
+        .filter(name -> settings.text(key).contains("${" + name + ":"))
+        .findFirst();
   }
 
   private static Optional<String> mistake(String key, String value) {

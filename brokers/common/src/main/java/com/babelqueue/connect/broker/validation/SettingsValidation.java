@@ -11,6 +11,7 @@ import com.babelqueue.connect.broker.questions.CheckKey;
 import com.babelqueue.connect.broker.rules.DemandRules;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.rules.SettingRules;
+import com.babelqueue.connect.broker.rules.WorkerFiles;
 import com.babelqueue.connect.broker.settings.PluginFindings;
 import com.babelqueue.connect.broker.survey.QueueSurvey;
 import com.babelqueue.connect.broker.survey.SurveyResult;
@@ -65,6 +66,7 @@ public final class SettingsValidation {
     Map<String, String> props = new HashMap<>(posted);
     props.values().removeIf(Objects::isNull);
     List<Finding> findings = new ArrayList<>(SettingRules.of(rules.asPosted(props), isOldWorker()));
+    findings.addAll(WorkerFiles.refusals(new ConnectorSettings(props)));
     Config checked = check(posted, props, def, rules, findings);
     List<String> refused = ConfigErrors.in(checked).stream().map(ConfigValue::name).toList();
     if (!CheckKey.TASKS.isAskedIn(props)) {
@@ -140,11 +142,20 @@ public final class SettingsValidation {
       return byKey;
     }
     rules.checkTogether(parsed, problems);
-    if (!problems.any() && ConnectionKeys.VALIDATE_CONNECTION.of(parsed)) {
+    if (!problems.any() && mayConnect(parsed)) {
       checkServers(settings, rules, parsed, byKey, problems);
     }
     findings.addAll(PluginFindings.of(parsed));
     return byKey;
+  }
+
+  /**
+   * Whether a validation may connect to servers. Anybody can pose as the status command, so even
+   * that sends no file that the worker has not allowed.
+   */
+  public static boolean mayConnect(AbstractConfig parsed) {
+    return ConnectionKeys.VALIDATE_CONNECTION.of(parsed)
+        && WorkerFiles.refusals(ConnectorSettings.of(parsed)).isEmpty();
   }
 
   private static <T extends AbstractConfig> void checkServers(
@@ -194,7 +205,7 @@ public final class SettingsValidation {
     rules.checkTogether(parsed, problems);
     AtomicBoolean sessions = new AtomicBoolean();
     return !problems.any()
-        && ConnectionKeys.VALIDATE_CONNECTION.of(parsed)
+        && mayConnect(parsed)
         && ConnectionCheck.succeeds(
             () -> sessions.set(rules.hasSessions(parsed)),
             ConnectionKeys.validateTimeout(parsed),
@@ -230,6 +241,14 @@ public final class SettingsValidation {
    */
   public static void atStart(Map<String, String> props, ConfigDef def, Rules<?> rules) {
     DemandRules.enforce(props);
+    for (String key : props.keySet()) {
+      if (CheckKey.isOne(key)) {
+        // Such a key makes a validation leave out its refusals.
+        throw new ConfigException(key + " is only for the command line's requests; remove it");
+      }
+    }
+    WorkerFiles.refusals(new ConnectorSettings(props))
+        .forEach(file -> LOG.warn("The connector's next update will be refused: {}", file.line()));
     warnings(props, def, prefixes(rules)).forEach(warning -> LOG.warn("{}", warning));
   }
 

@@ -362,7 +362,8 @@ public final class RedisSettings {
           Setting.text(prefix + "redis.token.file", "")
               .medium(
                   "Token file",
-                  "A file on each worker that holds only the authentication token. The file is reread every second.");
+                  "A file on each worker that holds only the authentication token. The file is reread every second."
+                      + " Each worker must allow it; see SECURITY.md.");
       oauth2 = new OAuth2Settings(prefix + "redis.");
       database =
           Setting.integer(prefix + "redis.database", URI_DECIDES, Range.atLeast(URI_DECIDES))

@@ -4,14 +4,17 @@ import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.dialect.PulsarDialect;
 import com.babelqueue.connect.broker.rules.Finding;
 import com.babelqueue.connect.broker.survey.QueueFacts;
+import com.babelqueue.connect.config.JsonMappers;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import tools.jackson.core.JacksonException;
 
 /** The rules that concern only Pulsar. */
 final class PulsarRules implements DialectRules {
   private static final String READ_COMPACTED = "pulsar.consumer.readCompacted";
+  private static final String AUTH_PARAMS = "pulsar.auth.params";
   private static final String UNSUBSCRIBE =
       "pulsar-admin topics unsubscribe -s %1$s persistent://%2$s";
 
@@ -28,6 +31,28 @@ final class PulsarRules implements DialectRules {
             READ_COMPACTED,
             "Messages that compaction removed are never acknowledged, so the backlog does not fall, and after a restart a key can end on an old value",
             "Remove " + READ_COMPACTED + "."));
+  }
+
+  @Override
+  public List<SentFile> sentFiles(ConnectorSettings settings) {
+    String plugin = settings.text("pulsar.auth.plugin");
+    String parameters = settings.text(AUTH_PARAMS);
+    String url = "";
+    if (plugin.contains("OAuth2")) {
+      url = privateKeyOf(parameters);
+    } else if (plugin.contains("Token") && parameters.startsWith("file:")) {
+      url = parameters;
+    }
+    return url.isEmpty() ? List.of() : SentFile.atUrl(AUTH_PARAMS, url).stream().toList();
+  }
+
+  /** Returns the URL of the client's id and secret; empty if the client would find none either. */
+  private static String privateKeyOf(String parameters) {
+    try {
+      return JsonMappers.plain().readTree(parameters).path("privateKey").asString("");
+    } catch (JacksonException e) {
+      return "";
+    }
   }
 
   @Override
