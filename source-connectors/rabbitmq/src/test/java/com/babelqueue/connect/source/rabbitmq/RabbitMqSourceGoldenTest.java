@@ -65,7 +65,7 @@ class RabbitMqSourceGoldenTest extends ReceiverFixture {
     publish(null, "tick");
     publish(everyProperty(), "{\"order\":7}");
     publish(binaryIdAndHeaderName(), "binary");
-    Date milliseconds = Date.from(Instant.ofEpochSecond(SENT.getTime()));
+    Date milliseconds = Date.from(Instant.ofEpochSecond(SENT.toInstant().toEpochMilli()));
     publish(new BasicProperties.Builder().timestamp(milliseconds).build(), "Date.now()");
   }
 

@@ -88,12 +88,7 @@ public final class RecordWatch {
    */
   private volatile boolean holdsRecords;
 
-  private final Runnable offsetRead =
-      () -> {
-        if (!midBatch) {
-          holdsRecords = true;
-        }
-      };
+  private final Runnable offsetRead = this::offsetRead;
 
   /** The error that fails the task. Written by the task's thread or the producer's. */
   private volatile @Nullable RuntimeException failure;
@@ -143,6 +138,12 @@ public final class RecordWatch {
       failuresSeen = failures.count();
     }
     return new Batch(records);
+  }
+
+  private void offsetRead() {
+    if (!midBatch) {
+      holdsRecords = true;
+    }
   }
 
   /**
