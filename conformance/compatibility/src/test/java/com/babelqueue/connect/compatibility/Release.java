@@ -2,9 +2,11 @@ package com.babelqueue.connect.compatibility;
 
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import com.babelqueue.connect.harness.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /** A release, with the jars that {@code build-released} made. Without them a test is skipped. */
@@ -39,15 +41,23 @@ record Release(String commit) {
     return equals(all().getFirst());
   }
 
+  boolean isBefore(String abbreviatedCommit) throws IOException {
+    return all().stream()
+        .takeWhile(release -> !release.commit.startsWith(abbreviatedCommit))
+        .anyMatch(this::equals);
+  }
+
   Path plugin(String module) throws IOException {
     return Jars.only(folder().resolve(module), "*-plugin.jar");
   }
 
-  /** A folder that was named, as CI does, must be there. */
+  /** A folder that was named must be there, or appear: the gate builds it beside the tests. */
   private Path folder() {
     String named = System.getProperty(PROPERTY);
     if (named != null) {
-      return Path.of(named, commit);
+      Path built = Path.of(named, commit);
+      Await.until(built + " is built", Duration.ofMinutes(10), () -> Files.isDirectory(built));
+      return built;
     }
     Path cached = Path.of(System.getProperty("user.home"), ".cache/babelqueue/released", commit);
     if (!Files.isDirectory(cached)) {

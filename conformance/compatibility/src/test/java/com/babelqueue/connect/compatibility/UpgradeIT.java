@@ -55,7 +55,7 @@ class UpgradeIT {
           "sink-connectors/rabbitmq",
           "sink-connectors/redis");
 
-  /** The settings that no release demanded, and without which a stored connector must go on. */
+  /** The settings that 2.1.0 began to demand, and without which an older connector must go on. */
   private static final List<String> DEMANDED_IN_VALIDATION =
       List.of("redis.list.push", "redis.frame.enabled");
 
@@ -76,6 +76,7 @@ class UpgradeIT {
 
   @TempDir Path gates;
   private KafkaServer kafka;
+  private List<String> notYetDemanded;
 
   private static List<String> ordinary() {
     OrdinaryTraffic traffic = new OrdinaryTraffic(45);
@@ -113,6 +114,7 @@ class UpgradeIT {
   }
 
   private void takeOverFrom(Release release) throws Exception {
+    notYetDemanded = release.isBefore("2b75c1801") ? DEMANDED_IN_VALIDATION : List.of();
     List<Path> released = new ArrayList<>();
     for (String plugin : PLUGINS) {
       released.add(release.plugin(plugin));
@@ -219,7 +221,7 @@ class UpgradeIT {
 
     void start(ConnectRest worker) {
       Map<String, String> settings = Stage.envelopeSettings(broker.source(name, proxy.address()));
-      settings.keySet().removeAll(DEMANDED_IN_VALIDATION);
+      settings.keySet().removeAll(notYetDemanded);
       settings.putAll(ProducerGate.settings(gate));
       settings.putAll(format);
       settings.put("kafka.topic", name);
@@ -321,7 +323,7 @@ class UpgradeIT {
       broker.createQueue(name);
       Map<String, String> settings =
           Stage.envelopeSinkSettings(name, 1_000, broker.sink(name, broker.address()));
-      settings.keySet().removeAll(DEMANDED_IN_VALIDATION);
+      settings.keySet().removeAll(notYetDemanded);
       settings.putAll(format);
       settings.put("validate.connection", "false");
       if (exactlyOnce) {
