@@ -146,7 +146,7 @@ jobs:
       - name: Build
         run: JAVA_HOME="$JAVA_HOME_25_X64" mvn -B -ntp -T 2 -DskipTests install
       - name: Make a release and try it
-        run: JAVA_HOME="$JAVA_HOME_25_X64" mvn -B -ntp -Prelease -pl release verify -Dbabelqueue.oldest.java="${!JDK}"
+        run: JAVA_HOME="$JAVA_HOME_25_X64" mvn -B -ntp -Prelease -pl release verify -Dit.test=StockKafkaIT -Dbabelqueue.oldest.java="${!JDK}"
       - uses: ./.github/actions/logs
         if: always()
         with:

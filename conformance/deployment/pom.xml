@@ -78,33 +78,6 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Only to wait for their tests: beside their many JVMs, a deployment takes a third to a half more CPU time. -->
-    <dependency>
-      <groupId>com.babelqueue</groupId>
-      <artifactId>babelqueue-connect-release</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>com.babelqueue</groupId>
-      <artifactId>babelqueue-connect-compatibility</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
   </dependencies>
 
   <build>

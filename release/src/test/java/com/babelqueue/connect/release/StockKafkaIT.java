@@ -23,20 +23,21 @@ class StockKafkaIT {
   private static final Duration LIMIT = Duration.ofMinutes(4);
   private static final String ORDINARY = "{\"orderId\":1}";
 
-  static List<Path> oldestAndNewest() {
+  static List<Path> laterVersions() {
     List<Path> versions = StockKafka.versions();
     assertThat(versions).hasSize(3);
-    return List.of(versions.get(0), versions.get(2));
+    return versions.subList(1, 3);
   }
 
+  /** The other modules' tests use the newest Kafka. */
   @Test
-  @SystemTest
-  void theLastKafka3DoesTheSame(@TempDir Path folder) throws Exception {
-    aMessageCrossesBothWays(StockKafka.versions().get(1), folder);
+  void theOldestKafkaDelivers(@TempDir Path folder) throws Exception {
+    aMessageCrossesBothWays(StockKafka.versions().getFirst(), folder);
   }
 
+  @SystemTest
   @ParameterizedTest
-  @MethodSource("oldestAndNewest")
+  @MethodSource("laterVersions")
   void aMessageCrossesBothWays(Path kafka, @TempDir Path folder) throws Exception {
     boolean isNewest = kafka.equals(StockKafka.newest());
     Path java = StockKafka.javaFor(kafka);
