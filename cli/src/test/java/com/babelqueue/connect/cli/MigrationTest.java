@@ -671,6 +671,15 @@ class MigrationTest {
         .isEqualTo(convert(theirs, "").json());
   }
 
+  @Test
+  void aSourceThatCreatesTopicsKeepsItsDeadLetters() throws IOException {
+    String creation =
+        " topic.creation.default.partitions=1 topic.creation.default.replication.factor=3";
+
+    assertThat(config(convert("@confluentSource" + creation, "").exits(0)))
+        .containsEntry("topic.creation.dead.retention.ms", "-1");
+  }
+
   @SuppressWarnings("unchecked") // Each transform takes any record.
   private static SourceRecord transformed(Map<String, String> config, String topic)
       throws ClassNotFoundException {

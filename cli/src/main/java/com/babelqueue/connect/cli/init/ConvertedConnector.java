@@ -1,5 +1,8 @@
 package com.babelqueue.connect.cli.init;
 
+import com.babelqueue.connect.broker.model.ConnectorSettings;
+import com.babelqueue.connect.broker.model.Keys;
+import com.babelqueue.connect.broker.rules.DeadLetterRetention;
 import com.babelqueue.connect.cli.connector.ConnectorFile;
 import com.babelqueue.connect.cli.console.Context;
 import com.babelqueue.connect.cli.console.Terminal;
@@ -8,6 +11,7 @@ import com.babelqueue.connect.cli.migration.Migration;
 import com.babelqueue.connect.cli.migration.Redirection;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -53,9 +57,14 @@ final class ConvertedConnector {
             || (edits && new StrimziResource(file).hasSecret());
     Set<String> chosen = new LinkedHashSet<>(options.settings.keySet());
     chosen.addAll(theirs.settings().keySet());
+    Map<String, String> config = new LinkedHashMap<>(migration.config());
+    ConnectorSettings ours = new ConnectorSettings(config);
+    if (ours.isSource() && ours.has(Keys.CREATED_REPLICAS)) {
+      config.putAll(DeadLetterRetention.missing(ours, chosen));
+    }
     new ConnectorOutput(terminal, options.output)
         .write(
-            options.producer.fit(context, migration.config(), chosen, options.worker()),
+            options.producer.fit(context, config, chosen, options.worker()),
             confidential,
             shown ->
                 edits

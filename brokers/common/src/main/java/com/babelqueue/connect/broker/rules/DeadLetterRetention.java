@@ -1,5 +1,6 @@
 package com.babelqueue.connect.broker.rules;
 
+import com.babelqueue.connect.broker.kafka.KafkaSettings;
 import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.broker.model.Keys;
 import com.babelqueue.connect.broker.model.SourceTopics;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The {@code topic.creation} group with which Connect creates a source's dead-letter topics without
@@ -26,9 +28,34 @@ public final class DeadLetterRetention {
   /** The retention without a limit. */
   public static final String FOR_EVER = "-1";
 
+  private static final String NAME = "dead";
   private static final String VARIABLE = "\\$\\{[^}]*}";
 
   private DeadLetterRetention() {}
+
+  /**
+   * Returns the lines that a new source lacks, if Connect creates its topics. The group comes after
+   * the source's own groups, which therefore win.
+   *
+   * @param chosen the keys that the user has set or removed
+   */
+  public static Map<String, String> missing(ConnectorSettings source, Set<String> chosen) {
+    if (source.list(GROUPS).contains(NAME)
+        || source.isUnknown(GROUPS)
+        || (chosen.contains(GROUPS) && !source.has(GROUPS))
+        // It refuses a topic without a time limit.
+        || KafkaSettings.isEventHubs(source.text(KafkaSettings.BOOTSTRAP_SERVERS))) {
+      return Map.of();
+    }
+    Map<String, String> missing = new LinkedHashMap<>(lines(source));
+    missing
+        .keySet()
+        .removeIf(key -> !key.equals(GROUPS) && (chosen.contains(key) || source.has(key)));
+    if (source.has(GROUPS)) {
+      missing.replace(GROUPS, source.text(GROUPS) + "," + NAME);
+    }
+    return missing;
+  }
 
   /** Returns the group's settings; none if the source writes no dead letters, or hides where. */
   public static Map<String, String> lines(ConnectorSettings source) {
@@ -48,7 +75,7 @@ public final class DeadLetterRetention {
       }
     }
     Map<String, String> lines = new LinkedHashMap<>();
-    lines.put(GROUPS, "dead");
+    lines.put(GROUPS, NAME);
     lines.put(GROUP + "include", String.join(",", included));
     List<String> excluded =
         workTopics(source, topics).stream()

@@ -85,11 +85,8 @@ public final class StarterSettings {
   private void addForSource(String name) {
     add("topic.creation.default.partitions", CLUSTER_DEFAULT);
     add(Keys.CREATED_REPLICAS, CLUSTER_DEFAULT);
-    if ((lines.containsKey(Keys.CREATED_REPLICAS) || settings.has(Keys.CREATED_REPLICAS))
-        && lacks(DeadLetterRetention.GROUPS)
-        // It refuses a topic without a time limit.
-        && !KafkaSettings.isEventHubs(settings.text(KafkaSettings.BOOTSTRAP_SERVERS))) {
-      DeadLetterRetention.lines(settings).forEach(this::add);
+    if (lines.containsKey(Keys.CREATED_REPLICAS) || settings.has(Keys.CREATED_REPLICAS)) {
+      lines.putAll(DeadLetterRetention.missing(settings, chosen));
     }
     add(ProducerSettings.BATCH_SIZE, Long.toString(ProducerSettings.starterBatch(settings)));
     add(ProducerSettings.LINGER, "0");

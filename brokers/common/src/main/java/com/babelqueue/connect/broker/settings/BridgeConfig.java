@@ -40,7 +40,7 @@ public abstract class BridgeConfig extends RotatableConfig {
               "Name of a two-way bridge",
               "Stops messages from looping between a source and a sink that connect the same queues"
                   + " and topics. Give both the same name: each then marks what it writes with the"
-                  + " header mq_bridge, and skips what the other wrote. If empty, nothing is marked"
+                  + " header mq_bridge, and skips what would return to where it came from. If empty, nothing is marked"
                   + " or skipped. See docs/two-way-bridge.md.");
 
   private static final Setting<Boolean> SDK_POISON =
