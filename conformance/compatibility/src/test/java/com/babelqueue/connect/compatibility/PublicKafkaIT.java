@@ -35,8 +35,11 @@ class PublicKafkaIT {
 
   private static boolean isPublic(String name) {
     try {
-      return Class.forName(name, false, PublicKafkaIT.class.getClassLoader())
-          .isAnnotationPresent(InterfaceAudience.Public.class);
+      Class<?> type = Class.forName(name, false, PublicKafkaIT.class.getClassLoader());
+      // Older workers need two classes of the admin API that are deprecated, and so not annotated.
+      return type.isAnnotationPresent(InterfaceAudience.Public.class)
+          || (type.isAnnotationPresent(Deprecated.class)
+              && type.getPackageName().equals("org.apache.kafka.clients.admin"));
     } catch (ClassNotFoundException e) {
       return false;
     }
