@@ -26,6 +26,15 @@ class RabbitMqSinkPreviewTest {
     assertThat(shown.headers()).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"headers.include=tenant", "headers.exclude=mq_*"})
+  void noHeaderFilterRemovesATimestampInMilliseconds(String filter) {
+    Shown shown =
+        sink("rabbitmq.queue=orders", filter).show("{}", "mq_raw_timestamp=1799569467661");
+
+    assertThat(shown.headers()).containsKey("mq_raw_timestamp");
+  }
+
   /** A routing key names queues and bindings, so it must not change as a group does. */
   @Test
   void aKeyThatIsNotUtf8GivesNoRoutingKey() {

@@ -9,6 +9,7 @@ import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.message.MetadataHeaders;
 import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.message.NativeText;
+import com.babelqueue.connect.broker.model.ConnectorSettings;
 import com.babelqueue.connect.envelope.AsciiWhitespace;
 import com.babelqueue.connect.envelope.ContractHeaders;
 import com.babelqueue.connect.envelope.Envelope;
@@ -57,6 +58,7 @@ public final class HeaderMapper {
   private final Set<String> bookkeeping;
   private final ConverterHeaders ofConverters;
   private final HeaderRenames renames;
+  private final Set<String> fieldHeaders;
 
   HeaderMapper(SinkConfig config) {
     this.filter =
@@ -65,6 +67,7 @@ public final class HeaderMapper {
     this.bookkeeping = BookkeepingHeaders.except(SinkConfig.HEADERS_INCLUDE.of(config));
     this.ofConverters = new ConverterHeaders(config);
     this.renames = new HeaderRenames(config);
+    this.fieldHeaders = ConnectorSettings.of(config).broker().fieldHeaders();
   }
 
   public static boolean isOfContract(String name) {
@@ -131,7 +134,9 @@ public final class HeaderMapper {
       }
       // Headers that carry properties reach the broker's fields regardless of the header filter.
       if (!(raw ? RETRY : OWNED).contains(name)
-          && (CarrierHeaders.isCarrier(name) || isWanted(CarrierHeaders.unescape(name), record))) {
+          && (CarrierHeaders.isCarrier(name)
+              || (raw && fieldHeaders.contains(name))
+              || isWanted(CarrierHeaders.unescape(name), record))) {
         last.put(name, new NativeHeader(name, plain(header.value(), false)));
       }
     }

@@ -371,9 +371,14 @@ public interface BrokerDialect {
     return Set.of();
   }
 
-  /** Returns the headers without which a body may be misread. */
-  default Set<String> essentialHeaders() {
+  /** Returns the headers that stand for a native field which no property can hold. */
+  default Set<String> fieldHeaders() {
     return Set.of();
+  }
+
+  /** Returns the headers without which a message may be misread. */
+  default Set<String> essentialHeaders() {
+    return fieldHeaders();
   }
 
   // Other projects' connectors.

@@ -29,6 +29,9 @@ import java.util.regex.Pattern;
 
 /** RabbitMQ's queues and streams, over AMQP 0-9-1. */
 public record RabbitMqDialect() implements BrokerDialect {
+  /** The record header that carries a timestamp property that is not in seconds. */
+  public static final String RAW_TIMESTAMP = "mq_raw_timestamp";
+
   public static final String BINDINGS_KEY = "rabbitmq.queue.bindings";
   private static final String ADDRESSES_KEY = "rabbitmq.addresses";
   private static final String URI_KEY = "rabbitmq.uri";
@@ -256,5 +259,10 @@ public record RabbitMqDialect() implements BrokerDialect {
         rabbitmq.routing.key - rabbitmq.routing.key
         rabbitmq.delivery.mode - message.persistent
         """);
+  }
+
+  @Override
+  public Set<String> fieldHeaders() {
+    return Set.of(RAW_TIMESTAMP);
   }
 }

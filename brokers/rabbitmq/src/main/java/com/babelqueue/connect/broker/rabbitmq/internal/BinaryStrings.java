@@ -3,6 +3,7 @@ package com.babelqueue.connect.broker.rabbitmq.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.babelqueue.connect.broker.message.HexText;
+import com.babelqueue.connect.broker.model.dialect.RabbitMqDialect;
 import com.babelqueue.connect.envelope.HeaderText;
 import com.rabbitmq.client.AMQP.BasicProperties;
 import com.rabbitmq.client.impl.ContentHeaderPropertyWriter;
@@ -51,7 +52,7 @@ public final class BinaryStrings {
   public static final String TIMESTAMP = "timestamp";
 
   /** The record header that carries a timestamp property that is not in seconds. */
-  public static final String TIMESTAMP_HEADER = "mq_raw_timestamp";
+  public static final String TIMESTAMP_HEADER = RabbitMqDialect.RAW_TIMESTAMP;
 
   /** The field for the whole encoded header table, present along with {@link #NAMED_HEADERS}. */
   private static final String TABLE = "table";
