@@ -45,6 +45,7 @@ public final class DeadLetterGraph {
 
     private boolean parksFailures() {
       return DelayQueueNames.isForFailures(target)
+          || target.startsWith(queue)
           || (DelayQueueNames.isForFailures(queue) && !DelayQueueNames.delaysAny(queue, target));
     }
 

@@ -6,6 +6,7 @@ import com.babelqueue.connect.broker.rabbitmq.ManagementApi.Binding;
 import com.babelqueue.connect.config.WildcardPattern;
 import com.babelqueue.connect.source.DeadLetterGraph.Route;
 import com.babelqueue.connect.source.DeadLetterGraph.Traffic;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -49,9 +50,7 @@ final class DeadLetterRoutes {
         byExchange.put(exchange, bindings);
       }
       Traffic expired = withTimeToLive.contains(name) ? Traffic.ALL_EXPIRED : Traffic.SOME_EXPIRED;
-      // Only arguments count, since a policy may give these settings to all work queues.
-      if (queue.path("arguments").has("x-expires")
-          && queue.path("arguments").has("x-message-ttl")) {
+      if (isTemporary(queue.path("arguments"))) {
         expired = Traffic.ALL_OF_TEMPORARY;
       }
       for (Binding binding : bindings) {
@@ -77,5 +76,15 @@ final class DeadLetterRoutes {
     return key == null
         || binding.key().isEmpty()
         || new WildcardPattern(binding.key().replaceAll("[.]?#[.]?", "*")).matches(key);
+  }
+
+  /**
+   * Whether a queue deletes itself soon after its last message has expired, unlike a work queue
+   * that may stay unused for days. Only arguments count, since a policy may cover all queues.
+   */
+  private static boolean isTemporary(JsonNode arguments) {
+    long lifetime = arguments.path("x-expires").asLong(Long.MAX_VALUE);
+    long timeToLive = arguments.path("x-message-ttl").asLong(-1);
+    return timeToLive >= 0 && lifetime <= 2 * timeToLive + Duration.ofHours(1).toMillis();
   }
 }

@@ -102,9 +102,21 @@ class RabbitMqQueueListingTest {
     broker.createQueue("tmp-mail.failed", temporary("", "tmp-archive"));
     broker.createQueue("tmp-parked");
     broker.createQueue("tmp-session", temporary("", "tmp-parked"));
+    broker.createQueue("tmp-orders.rejected");
+    broker.createQueue("tmp-orders", temporary("", "tmp-orders.rejected"));
+    Map<String, Object> forAWeek = temporary("", "tmp-poison");
+    forAWeek.putAll(Map.of("x-expires", 604_800_000, "x-message-ttl", 86_400_000));
+    broker.createQueue("tmp-poison");
+    broker.createQueue("tmp-bills", forAWeek);
 
     assertThat(read(config(), "tmp-*"))
-        .containsExactlyInAnyOrder("tmp-messages", "tmp-jobs", "tmp-mail.failed", "tmp-session");
+        .containsExactlyInAnyOrder(
+            "tmp-messages",
+            "tmp-jobs",
+            "tmp-mail.failed",
+            "tmp-session",
+            "tmp-orders",
+            "tmp-bills");
   }
 
   private static Map<String, Object> temporary(String exchange, String key) {
