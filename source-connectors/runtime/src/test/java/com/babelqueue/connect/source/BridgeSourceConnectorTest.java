@@ -89,7 +89,7 @@ class BridgeSourceConnectorTest {
     connector.start(settings);
 
     settings.put(CheckKey.TASKS.key(), "true");
-    assertThat(errors(settings)).as("for the status command").isEmpty();
+    assertThat(errors(settings)).as("for the status command").containsOnlyKeys(key);
     assertThatThrownBy(() -> connector.start(settings)).hasMessageContaining("remove it");
   }
 

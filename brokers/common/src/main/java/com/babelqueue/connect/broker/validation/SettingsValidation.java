@@ -142,6 +142,10 @@ public final class SettingsValidation {
       return byKey;
     }
     rules.checkTogether(parsed, problems);
+    if (CheckKey.TASKS.isAskedIn(props)) {
+      // The status command then reports that it could not test the connection.
+      Finding.refuse(WorkerFiles.refusals(settings), problems);
+    }
     if (!problems.any() && mayConnect(parsed)) {
       checkServers(settings, rules, parsed, byKey, problems);
     }
