@@ -172,7 +172,28 @@ final class Loops {
         .filter(hop -> hop.isOf(connector.name()) && hop.shared() && hop.endsInSkip())
         .findFirst()
         .ifPresent(hop -> found.add(ofSharedQueue(hop)));
+    if (found.isEmpty()) {
+      allHops()
+          .filter(hop -> hop.isOf(connector.name()) && skipsNothing(hop))
+          .findFirst()
+          .ifPresent(hop -> found.add(ofOtherTopic(hop)));
+    }
     return found;
+  }
+
+  /** Whether the hop is within a bridge that has no way back to the sink's topic. */
+  private boolean skipsNothing(Hop hop) {
+    return areOneBridge(hop.sink(), hop.source())
+        && allHops().noneMatch(back -> back.to().equals(hop.from()));
+  }
+
+  private static Finding ofOtherTopic(Hop hop) {
+    return Finding.warning(
+        Keys.BRIDGE_NAME,
+        "bridge.name does not skip these messages, since they go to another topic: "
+            + textOf(List.of(hop)),
+        "If an application writes them to topic %s again, they loop. In that case give the source a queue that does not get the sink's messages."
+            .formatted(hop.from()));
   }
 
   private static Finding ofLoop(ConnectorState connector, List<Hop> loop) {

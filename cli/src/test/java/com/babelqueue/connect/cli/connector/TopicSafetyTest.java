@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** What init writes and check finds about replicas and retention, on clusters of each size. */
 @SystemTest
 @SuppressWarnings("try")
-class TopicSafetyIT {
+class TopicSafetyTest {
   private static final Map<String, String> SOURCE =
       starter("connector.class", "SqsSource", "sqs.queues", "orders", "kafka.topic", "orders");
   private static final Map<String, String> SINK =
