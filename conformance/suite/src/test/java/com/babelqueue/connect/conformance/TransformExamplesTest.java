@@ -39,7 +39,7 @@ class TransformExamplesTest {
   private static final Pattern CONNECT =
       Pattern.compile(
           "connector\\.class|tasks\\.max|(key|value|header)\\.converter"
-              + "|(consumer|producer|admin)\\.override\\..+|(errors|transforms|predicates)(\\..+)?");
+              + "|(consumer|producer|admin)\\.override\\..+|(errors|transforms|predicates|topic\\.creation)(\\..+)?");
 
   private static final Set<String> SINK = Set.of("topics", "topics.regex");
 
