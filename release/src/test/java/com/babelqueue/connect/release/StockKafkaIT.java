@@ -23,6 +23,10 @@ class StockKafkaIT {
   private static final Duration LIMIT = Duration.ofMinutes(4);
   private static final String ORDINARY = "{\"orderId\":1}";
 
+  static List<Path> oldestAndNewest() {
+    return List.of(StockKafka.versions().getFirst(), StockKafka.newest());
+  }
+
   static List<Path> laterVersions() {
     List<Path> versions = StockKafka.versions();
     assertThat(versions).hasSize(3);
