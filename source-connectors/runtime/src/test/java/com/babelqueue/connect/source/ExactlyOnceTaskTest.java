@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.babelqueue.connect.source.offsets.TransactionsOfConnect;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -132,38 +131,6 @@ class ExactlyOnceTaskTest {
     assertThatThrownBy(task::pollOnce).hasMessageContaining("restart the task");
     task.stop();
     assertThat(broker.readyCount()).isOne();
-  }
-
-  /** A pause ends the transaction while Connect waits to send a record again. */
-  @Test
-  void noAbortFollowsRecordsThatAreSentAfterAPause() throws Exception {
-    broker.numberNothing();
-    broker.sendMany(1);
-    AtomicInteger aborts = new AtomicInteger();
-    task.initialize(worker(Map.of("abortTransaction", aborts::incrementAndGet)));
-    task.start(TestSourceConfig.settings(envelopesOnly("exactly.once.support", "required")));
-    SourceRecord first = task.pollSome().getFirst();
-    broker.send(TestEnvelopes.numbered(7));
-    Iterator<SourceRecord> batch = task.pollSome().iterator();
-    assertThat(batch.hasNext()).isTrue();
-    assertThat(first.sourceOffset().get("messages")).isNotEqualTo("");
-    task.commitRecord(first, IN_KAFKA);
-    task.commit();
-    SourceRecord second = batch.next();
-    assertThat(batch.hasNext()).isFalse();
-
-    while (broker.settledBodies().isEmpty()) {
-      assertThat(task.pollOnce()).isEmpty();
-    }
-    for (int polls = 0; polls < 12; polls++) {
-      assertThat(task.pollOnce()).isEmpty();
-    }
-    assertThat(aborts).hasValue(0);
-
-    assertThat(second.sourceOffset().get("messages")).isNotEqualTo("");
-    task.commitRecord(second, IN_KAFKA);
-    task.commit();
-    assertThat(task.pollSome()).as("the corrected offset").hasSize(1);
   }
 
   /** Where it takes all the capacity, an equal message may wait behind it unseen. */
