@@ -88,7 +88,9 @@ public final class DeadLetterRetention {
     lines.put(RETENTION, FOR_EVER);
     // A group inherits only the default group's partitions and replication factor.
     source.withPrefix("topic.creation.default.").entrySet().stream()
-        .filter(own -> !own.getKey().matches("partitions|replication.factor|retention.*|cleanup.*"))
+        .filter(own ->
+            !own.getKey()
+                .matches("partitions|replication.factor|include|exclude|retention.*|cleanup.*"))
         .sorted(Map.Entry.comparingByKey())
         .forEach(own -> lines.put(GROUP + own.getKey(), own.getValue()));
     return lines;
