@@ -45,7 +45,7 @@ public final class DeadLetterGraph {
 
     private boolean parksFailures() {
       return DelayQueueNames.isForFailures(target)
-          || target.startsWith(queue)
+          || target.contains(queue)
           || (DelayQueueNames.isForFailures(queue) && !DelayQueueNames.delaysAny(queue, target));
     }
 

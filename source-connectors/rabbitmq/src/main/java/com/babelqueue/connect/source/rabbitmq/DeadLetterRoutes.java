@@ -85,6 +85,8 @@ final class DeadLetterRoutes {
   private static boolean isTemporary(JsonNode arguments) {
     long lifetime = arguments.path("x-expires").asLong(Long.MAX_VALUE);
     long timeToLive = arguments.path("x-message-ttl").asLong(-1);
-    return timeToLive >= 0 && lifetime <= 2 * timeToLive + Duration.ofHours(1).toMillis();
+    return timeToLive >= 0
+        && lifetime > timeToLive
+        && lifetime <= 2 * timeToLive + Duration.ofHours(1).toMillis();
   }
 }

@@ -102,8 +102,8 @@ class RabbitMqQueueListingTest {
     broker.createQueue("tmp-mail.failed", temporary("", "tmp-archive"));
     broker.createQueue("tmp-parked");
     broker.createQueue("tmp-session", temporary("", "tmp-parked"));
-    broker.createQueue("tmp-orders.rejected");
-    broker.createQueue("tmp-orders", temporary("", "tmp-orders.rejected"));
+    broker.createQueue("tmp-dlx.tmp-orders");
+    broker.createQueue("tmp-orders", temporary("", "tmp-dlx.tmp-orders"));
     Map<String, Object> forAWeek = temporary("", "tmp-poison");
     forAWeek.putAll(Map.of("x-expires", 604_800_000, "x-message-ttl", 86_400_000));
     broker.createQueue("tmp-poison");
