@@ -12,7 +12,7 @@ import java.util.Set;
  */
 public final class HeaderFilter {
   /**
-   * The headers that are copied unless explicitly excluded, since a message may be misread without
+   * The headers that are copied unless explicitly excluded, since a body may be misread without
    * them.
    */
   private static final Set<String> ESSENTIAL = Dialects.union(BrokerDialect::essentialHeaders);

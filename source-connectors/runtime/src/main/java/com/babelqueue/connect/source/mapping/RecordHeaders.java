@@ -13,6 +13,8 @@ import com.babelqueue.connect.broker.message.MessageProperty;
 import com.babelqueue.connect.broker.message.MetadataHeaders;
 import com.babelqueue.connect.broker.message.NativeHeader;
 import com.babelqueue.connect.broker.message.NativeText;
+import com.babelqueue.connect.broker.model.dialect.BrokerDialect;
+import com.babelqueue.connect.broker.model.dialect.Dialects;
 import com.babelqueue.connect.envelope.AsciiWhitespace;
 import com.babelqueue.connect.envelope.ContractHeaders;
 import com.babelqueue.connect.envelope.DeadLetterHeaders;
@@ -42,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  * copied native headers, sorted by name (PRJ-5, HDR-1 to HDR-6). Not modified after construction.
  */
 final class RecordHeaders {
+  /** The headers that stand for a property, and are filtered like one. */
+  private static final Set<String> FIELDS = Dialects.union(BrokerDialect::fieldHeaders);
+
   private static final Comparator<NativeHeader> BY_NAME = Comparator.comparing(NativeHeader::name);
 
   private final HeaderFormat format;
@@ -192,7 +197,10 @@ final class RecordHeaders {
   }
 
   private boolean isNeededByDeadLetter(String name) {
-    return owned.contains(name) || routingNames.contains(name) || bodyEncodings.contains(name);
+    return owned.contains(name)
+        || routingNames.contains(name)
+        || bodyEncodings.contains(name)
+        || FIELDS.contains(name);
   }
 
   /**
@@ -351,6 +359,9 @@ final class RecordHeaders {
    * headers are not copied.
    */
   private boolean isCopied(NativeHeader header, boolean raw) {
+    if (FIELDS.contains(header.name())) {
+      return raw && notExcluded.carries(header.name());
+    }
     return !AsciiWhitespace.isBlank(header.name())
         && (raw || (!header.isBlank() && !owned.contains(header.name())))
         && filter.carries(header.name());

@@ -48,6 +48,25 @@ class RecordMapperTest {
     assertThat(record.topic()).isEqualTo("orders");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "false, auto, headers.include, tenant, true",
+    "false, auto, headers.exclude, mq_*, false",
+    "true, auto, headers.include, *, false",
+    "false, babelqueue, headers.exclude, *, true"
+  })
+  void aRawTimestampIsFilteredLikeAProperty(
+      boolean envelope, String format, String filter, String names, boolean kept) {
+    Delivery delivery =
+        delivery(envelope ? TestEnvelopes.numbered(1) : "plain")
+            .headers(List.of(new NativeHeader("mq_raw_timestamp", 1_799_569_467_661L)))
+            .build();
+
+    SourceRecord record = produced(map(delivery, "message.format", format, filter, names));
+
+    assertThat(record.headers().lastWithName("mq_raw_timestamp") != null).isEqualTo(kept);
+  }
+
   @Test
   void theBodyIsTheValueByteForByte() {
     byte[] body =

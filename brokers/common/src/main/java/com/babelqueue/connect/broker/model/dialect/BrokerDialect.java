@@ -376,9 +376,9 @@ public interface BrokerDialect {
     return Set.of();
   }
 
-  /** Returns the headers without which a message may be misread. */
+  /** Returns the headers without which a body may be misread. */
   default Set<String> essentialHeaders() {
-    return fieldHeaders();
+    return Set.of();
   }
 
   // Other projects' connectors.
